@@ -58,7 +58,7 @@ func (c *cluster) ownConfig(ctx context.Context) string {
 // development are often slow to start.
 func (c *cluster) restoreAlone(ctx context.Context) error {
 	m := c.members[0]
-	if m.down || c.faults != nil || crash.MatchString(m.logTail()) || c.ownConfig(ctx) != c.formed {
+	if m.down || c.faults != nil || crashIn(m.logTail()) != "" || c.ownConfig(ctx) != c.formed {
 		return errors.New("the node has changed")
 	}
 	if left, err := m.ask(ctx, "DBSIZE"); err == nil && left.Kind == wire.Integer && m.deleteTouched(ctx) == nil &&

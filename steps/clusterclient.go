@@ -17,24 +17,22 @@ const maxRedirections = 200
 type clusterClient struct {
 	ctx   context.Context
 	trace func(node string, e wire.Exchange)
-	start string         // the node for slots without a known owner
-	nodes []string       // further start nodes, used in turn
-	route map[int]string // slot to address
+	start string   // the node for slots without a known owner
+	nodes []string // further start nodes, used in turn
+	route slotMap  // slot to address
 	conns map[string]*wire.Conn
 	// Numbers of MOVED, ASK and TRYAGAIN replies.
 	moved, ask, tryAgain int
 }
 
 func newClusterClient(ctx context.Context, start string, trace func(string, wire.Exchange)) *clusterClient {
-	return &clusterClient{ctx: ctx, trace: trace, start: start, route: map[int]string{}, conns: map[string]*wire.Conn{}}
+	return &clusterClient{ctx: ctx, trace: trace, start: start, conns: map[string]*wire.Conn{}}
 }
 
 // learn fills the slot map from CLUSTER SLOTS.
 func (c *clusterClient) learn(entries []wire.SlotEntry, addr func(wire.SlotNode) string) {
 	for _, e := range entries {
-		for slot := e.From; slot <= e.To; slot++ {
-			c.route[slot] = addr(e.Nodes[0])
-		}
+		c.route.set(wire.SlotRange{From: e.From, To: e.To}, addr(e.Nodes[0]))
 		c.nodes = append(c.nodes, addr(e.Nodes[0]))
 	}
 }
@@ -52,7 +50,7 @@ func (c *clusterClient) do(key string, args ...string) (wireValue, error) {
 		switch code := value.ErrorCode(); {
 		case code == "MOVED" && len(next) == 3:
 			c.moved++
-			c.route[slot] = next[2]
+			c.route.set(wire.SlotRange{From: slot, To: slot}, next[2])
 			addr, asking = next[2], false
 		case code == "ASK" && len(next) == 3:
 			c.ask++
@@ -98,7 +96,7 @@ func (c *clusterClient) get(key string) (string, error) {
 }
 
 func (c *clusterClient) addr(slot int) string {
-	if addr := c.route[slot]; addr != "" {
+	if addr := c.route.of(slot); addr != "" {
 		return addr
 	}
 	return c.start
@@ -190,7 +188,7 @@ func (c *clusterClient) batch(
 func (c *clusterClient) forget() {
 	c.close()
 	clear(c.conns)
-	clear(c.route)
+	c.route = slotMap{}
 	if len(c.nodes) > 0 {
 		c.start = c.nodes[0]
 		c.nodes = append(c.nodes[1:], c.start)

@@ -309,7 +309,7 @@ func (c *cluster) await(ctx context.Context, holds func(context.Context) error) 
 
 // slotArgs lists each slot, since servers before 7.0 do not accept ranges.
 func slotArgs(from, to int) []string {
-	var args []string
+	args := make([]string, 0, max(0, to-from+1))
 	for slot := from; slot <= to; slot++ {
 		args = append(args, strconv.Itoa(slot))
 	}

@@ -3,7 +3,6 @@ package steps
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -45,10 +44,27 @@ func (w *World) invariants() error {
 	return nil
 }
 
-// crash matches log lines of a server that has crashed.
-var crash = regexp.MustCompile(
-	`(?m)^.*(REDIS BUG REPORT|VALKEY BUG REPORT|ASSERTION FAILED|Guru Meditation|crashed by signal|` +
-		`^panic: |^fatal error: |runtime error: |AddressSanitizer|WARNING: DATA RACE|Traceback \(most recent).*$`)
+// crashWords are in the log of a server that has crashed.
+var crashWords = []string{
+	"REDIS BUG REPORT", "VALKEY BUG REPORT", "ASSERTION FAILED", "Guru Meditation", "crashed by signal",
+	"\npanic: ", "\nfatal error: ", "runtime error: ", "AddressSanitizer", "WARNING: DATA RACE", "Traceback (most recent",
+}
+
+// crashIn returns the first line of a log that tells of a crash, or "".
+func crashIn(log string) string {
+	log = "\n" + log
+	first := len(log)
+	for _, words := range crashWords {
+		if i := strings.Index(log, words); i >= 0 {
+			first = min(first, i+1)
+		}
+	}
+	if first == len(log) {
+		return ""
+	}
+	line, _, _ := strings.Cut(log[strings.LastIndexByte(log[:first], '\n')+1:], "\n")
+	return line
+}
 
 func (w *World) noCrash() error {
 	for _, m := range w.cluster.members {
@@ -60,7 +76,7 @@ func (w *World) noCrash() error {
 		if err != nil {
 			return fmt.Errorf("reading the log of node %s: %w", m.name, err)
 		}
-		if line := crash.FindString(text); line != "" {
+		if line := crashIn(text); line != "" {
 			return violated(m.name, "node %s logged %q", m.name, strings.TrimSpace(line))
 		}
 	}
@@ -144,7 +160,7 @@ func (c *cluster) disagreement(ctx context.Context) error {
 // contradiction returns a contradiction within one node's view.
 func (v *view) contradiction() error {
 	epochs := map[uint64]string{}
-	var owners [wire.Slots]int // number of the line with the slot, from 1
+	var owners [wire.Slots]uint16 // number of the line with the slot, from 1
 	for i, l := range v.lines {
 		name := v.c.nameOf(l.ID)
 		if l.HasFlag("fail") && l.HasFlag("fail?") {
@@ -160,7 +176,7 @@ func (v *view) contradiction() error {
 					return violated(v.of.name, "slot %d has two owners: node %s says that %s and %s own it", slot,
 						v.of.name, v.c.nameOf(v.lines[other-1].ID), name)
 				}
-				owners[slot] = i + 1
+				owners[slot] = uint16(i + 1)
 			}
 		}
 		if l.HasFlag("master") && l.SlotCount() > 0 && !(v.c.epochless && l.ConfigEpoch == 0) {
@@ -185,20 +201,15 @@ func (v *view) knows(other *view) bool { return v.state(other.of.name) == "conne
 // oneOwner compares the slot owners in the views of nodes that are connected to each other. Unassigned slots are
 // ignored.
 func oneOwner(views []*view) error {
-	owners := make([]*[wire.Slots]string, len(views))
+	differ := func(a, b string) bool { return a != b && a != "" && b != "" }
 	for i, v := range views {
-		owners[i] = v.owners()
-	}
-	for i, v := range views {
-		for j, other := range views[:i] {
+		for _, other := range views[:i] {
 			if !v.knows(other) || !other.knows(v) {
 				continue
 			}
-			for slot := range wire.Slots {
-				if a, b := owners[j][slot], owners[i][slot]; a != b && a != "" && b != "" {
-					return violated("", "slot %d has two owners: node %s says %s, and node %s says %s", slot,
-						other.of.name, a, v.of.name, b)
-				}
+			if slot, found := other.owners().firstWhere(v.owners(), differ); found {
+				return violated("", "slot %d has two owners: node %s says %s, and node %s says %s", slot,
+					other.of.name, other.owners().of(slot), v.of.name, v.owners().of(slot))
 			}
 		}
 	}

@@ -84,22 +84,20 @@ func (v *view) agreesWithSlots(ctx context.Context) error {
 	if err != nil {
 		return nil // scenarios check its format
 	}
-	var named [wire.Slots]string
+	var named slotMap
 	for _, e := range entries {
 		for i, n := range e.Nodes {
 			if problem := v.misnames(n.ID, i == 0); n.ID != "" && problem != "" {
 				return violated(v.of.name, "node %s %s in CLUSTER SLOTS, and not in CLUSTER NODES", v.of.name, problem)
 			}
 		}
-		for slot := e.From; slot <= e.To && len(e.Nodes) > 0; slot++ {
-			named[slot] = v.c.nameOf(e.Nodes[0].ID)
+		if len(e.Nodes) > 0 {
+			named.set(wire.SlotRange{From: e.From, To: e.To}, v.c.nameOf(e.Nodes[0].ID))
 		}
 	}
-	for slot, owner := range v.owners() {
-		if named[slot] != owner {
-			return violated(v.of.name, "node %s names %q for slot %d in CLUSTER SLOTS, and %q in CLUSTER NODES", v.of.name,
-				named[slot], slot, owner)
-		}
+	if slot, found := named.firstWhere(v.owners(), func(a, b string) bool { return a != b }); found {
+		return violated(v.of.name, "node %s names %q for slot %d in CLUSTER SLOTS, and %q in CLUSTER NODES", v.of.name,
+			named.of(slot), slot, v.owners().of(slot))
 	}
 	return nil
 }
@@ -114,17 +112,15 @@ func (v *view) own() wire.NodeLine {
 }
 
 // owners returns the owner of each slot, or "".
-func (v *view) owners() *[wire.Slots]string {
+func (v *view) owners() *slotMap {
 	if v.slotOwners != nil {
 		return v.slotOwners
 	}
-	v.slotOwners = new([wire.Slots]string)
+	v.slotOwners = new(slotMap)
 	for _, l := range v.lines {
 		name := v.c.nameOf(l.ID)
 		for _, r := range l.Slots {
-			for slot := r.From; slot <= r.To; slot++ {
-				v.slotOwners[slot] = name
-			}
+			v.slotOwners.set(r, name)
 		}
 	}
 	return v.slotOwners
@@ -175,15 +171,15 @@ func (v *view) agreesWithShards(ctx context.Context) error {
 		}
 		for _, r := range shard.Slots {
 			for slot := r.From; slot <= r.To; slot++ {
-				if named[slot] = true; primaries == 1 && !slices.Contains(names, owners[slot]) {
+				if named[slot] = true; primaries == 1 && !slices.Contains(names, owners.of(slot)) {
 					return violated(v.of.name, "node %s gives slot %d to the shard of %v in CLUSTER SHARDS, and to %q in "+
-						"CLUSTER NODES", v.of.name, slot, names, owners[slot])
+						"CLUSTER NODES", v.of.name, slot, names, owners.of(slot))
 				}
 			}
 		}
 	}
-	for slot, owner := range owners {
-		if owner != "" && !named[slot] && !torn[owner] && v.state(owner) != "fail" {
+	for slot, inShard := range named {
+		if owner := owners.of(slot); !inShard && owner != "" && !torn[owner] && v.state(owner) != "fail" {
 			return violated(v.of.name, "node %s gives slot %d to no shard in CLUSTER SHARDS, and to %s in CLUSTER NODES",
 				v.of.name, slot, owner)
 		}

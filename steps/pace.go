@@ -23,10 +23,10 @@ type concurrency struct{ least, most int }
 
 // Limits per core, and limits that hold on any number of cores.
 var (
-	embeddedPerCore = concurrency{3, 24}
+	embeddedPerCore = concurrency{3, 40}
 	startedPerCore  = concurrency{1, 9}
 	atLeast         = 2
-	mostParallel    = 48
+	mostParallel    = 80
 )
 
 const embeddedKind = "reference"

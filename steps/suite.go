@@ -133,7 +133,7 @@ func (s *suite) initialize(sc *godog.ScenarioContext) {
 		if s.queue.wait(ctx, chosen); ctx.Err() != nil {
 			return ctx, godog.ErrSkip
 		}
-		w.register(sc)
+		w.register(sc, p.Steps)
 		w.ctx, w.scenario = ctx, chosen
 		_, w.otherReplies = s.profile.For(chosen.ID)
 		s.ledger.beginPickle(chosen, p)

@@ -15,7 +15,7 @@ type view struct {
 	c     *cluster
 	lines []wire.NodeLine
 
-	slotOwners *[wire.Slots]string // cache of owners
+	slotOwners *slotMap // cache of owners
 }
 
 // view asks a node for CLUSTER NODES.

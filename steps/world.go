@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/cucumber/godog"
+	messages "github.com/cucumber/messages/go/v21"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/reports"
@@ -88,15 +89,22 @@ type sentence struct {
 	method any
 }
 
-// register adds all steps to a scenario of godog.
-func (w *World) register(sc *godog.ScenarioContext) {
+// register gives godog the definitions that match a step of the scenario. To add all of them to every scenario would
+// take longer than most scenarios do.
+func (w *World) register(sc *godog.ScenarioContext, steps []*messages.PickleStep) {
+	add := func(expr string, method func() any) {
+		p := pattern(expr)
+		if slices.ContainsFunc(steps, func(s *messages.PickleStep) bool { return p.MatchString(s.Text) }) {
+			sc.Step(p, method())
+		}
+	}
 	for _, s := range slices.Concat(w.actions(), w.earlierActions()) {
-		sc.Step(pattern(s.expr), s.method)
+		add(s.expr, func() any { return s.method })
 	}
 	for _, s := range slices.Concat(w.statements(), w.earlierStatements()) {
-		sc.Step(pattern(s.expr), s.method)
-		sc.Step(pattern(`within (\d+) node timeouts? `+s.expr), w.timed(s.method, w.within))
-		sc.Step(pattern(`for (\d+) node timeouts? `+s.expr), w.timed(s.method, w.throughout))
+		add(s.expr, func() any { return s.method })
+		add(`within (\d+) node timeouts? `+s.expr, func() any { return w.timed(s.method, w.within) })
+		add(`for (\d+) node timeouts? `+s.expr, func() any { return w.timed(s.method, w.throughout) })
 	}
 }
 

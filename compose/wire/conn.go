@@ -244,7 +244,12 @@ func (c *Conn) Close() error { return c.conn.Close() }
 
 // AppendCommand appends a command as an array of bulk strings, the only form that clients send.
 func AppendCommand(dst []byte, args ...string) []byte {
-	dst = append(dst, '*')
+	const framing = len("$123456\r\n\r\n") // of all but very long arguments
+	size := framing
+	for _, arg := range args {
+		size += framing + len(arg)
+	}
+	dst = append(slices.Grow(dst, size), '*')
 	dst = strconv.AppendInt(dst, int64(len(args)), 10)
 	for _, arg := range args {
 		dst = append(dst, "\r\n$"...)

@@ -129,7 +129,7 @@ func (e *Engine) measureWait(w *measuredWait) (took clock.Micros) {
 // two significant digits. So percentiles are equal.
 type histogram struct {
 	total  int
-	counts [histogramPlaces]int
+	counts [histogramPlaces / histogramHalf]*[histogramHalf]int // a row for each doubling; nil: it has no calls
 }
 
 const (
@@ -142,7 +142,20 @@ const (
 // add counts a duration.
 func (h *histogram) add(d clock.Micros) {
 	h.total++
-	h.counts[histogramPlace(uint64(min(max(d*1000, 1), longestMeasured)))]++
+	place := uint(histogramPlace(uint64(min(max(d*1000, 1), longestMeasured))))
+	row := &h.counts[place/histogramHalf]
+	if *row == nil {
+		*row = new([histogramHalf]int)
+	}
+	(*row)[place%histogramHalf]++
+}
+
+// count returns the number of durations in a bucket.
+func (h *histogram) count(place int) int {
+	if row := h.counts[place/histogramHalf]; row != nil {
+		return row[place%histogramHalf]
+	}
+	return 0
 }
 
 // histogramPlace returns the bucket of a duration in nanoseconds.
@@ -164,8 +177,8 @@ func histogramMost(place int) uint64 {
 func (h *histogram) percentile(share float64) float64 {
 	wanted := max(int(share/100*float64(h.total)+0.5), 1)
 	seen := 0
-	for place, n := range h.counts {
-		if seen += n; seen >= wanted {
+	for place := range histogramPlaces {
+		if seen += h.count(place); seen >= wanted {
 			return float64(histogramMost(place)) / 1000
 		}
 	}
@@ -180,7 +193,7 @@ func (h *histogram) doublings(visit func(micros uint64, within int)) {
 	for level := uint64(first); reported < h.total && level <= 2*longestMeasured; level *= 2 {
 		last := min(histogramPlace(level), histogramPlaces-1)
 		for ; place <= last; place++ {
-			within += h.counts[place]
+			within += h.count(place)
 		}
 		if within > reported {
 			visit(histogramMost(last)/1000, within)

@@ -261,7 +261,7 @@ func (p *Parser) addLengths(args [][]byte) {
 // of them. As lengths have a unique format (ParseInt), the positions of arguments follow from their lengths.
 func (p *Parser) gather(dst [][]byte, first int, buf []byte) [][]byte {
 	p.addLengths(dst[first:])
-	dst = dst[:first]
+	dst = slices.Grow(dst[:first], len(p.lengths))
 	at := headerBytes(len(p.lengths))
 	for _, length := range p.lengths {
 		at += headerBytes(length)

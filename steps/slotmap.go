@@ -1,0 +1,44 @@
+package steps
+
+import (
+	"slices"
+
+	"github.com/clusterspec/clusterspec/compose/wire"
+)
+
+// slotMap has a name for each slot, such as that of its owner; "" at first. It stores numbers, because the suite makes
+// thousands of maps, and 16384 strings in each would keep the garbage collector busy.
+type slotMap struct {
+	names   []string
+	numbers [wire.Slots]uint16 // index in names, from 1; 0: no name
+}
+
+// set gives a name to a range of slots.
+func (m *slotMap) set(r wire.SlotRange, name string) {
+	i := slices.Index(m.names, name)
+	if i < 0 {
+		i, m.names = len(m.names), append(m.names, name)
+	}
+	for slot := r.From; slot <= r.To; slot++ {
+		m.numbers[slot] = uint16(i + 1)
+	}
+}
+
+// of returns the name of a slot.
+func (m *slotMap) of(slot int) string {
+	if n := m.numbers[slot]; n != 0 {
+		return m.names[n-1]
+	}
+	return ""
+}
+
+// firstWhere returns the first slot for whose names in the two maps a condition holds.
+func (m *slotMap) firstWhere(other *slotMap, holds func(own, others string) bool) (slot int, found bool) {
+	for slot := range wire.Slots {
+		same := slot > 0 && m.numbers[slot] == m.numbers[slot-1] && other.numbers[slot] == other.numbers[slot-1]
+		if !same && holds(m.of(slot), other.of(slot)) {
+			return slot, true
+		}
+	}
+	return 0, false
+}
