@@ -236,7 +236,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 			return e.reject(s, cmd, text)
 		}
 	}
-	if flags.Has(Write) && !s.Primary && e.lacksReplicas() {
+	if e.safety.replicas > 0 && flags.Has(Write) && !s.Primary && e.lacksReplicas() {
 		return e.reject(s, cmd, errFewReplicas)
 	}
 	if flags.Has(Write) && e.refusesWrites() && !s.Primary && !e.Defects.Has(defect.ReplicaFlushes) &&
@@ -247,7 +247,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 		!e.Defects.Has(defect.SubscribersRunAnything) {
 		return e.reject(s, cmd, errSubscribed(cmd.Name))
 	}
-	if !allowed.Has(Stale) && !s.Primary && e.isStale() {
+	if e.replica && !allowed.Has(Stale) && !s.Primary && e.isStale() {
 		return e.reject(s, cmd, errStaleReplica)
 	}
 	if e.loading != nil && !allowed.Has(Loading) && !s.Primary {

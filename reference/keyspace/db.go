@@ -116,11 +116,11 @@ func (db *DB) Set(s slot.Slot, key []byte, v Value) {
 		if p, ok := old.objectPlace(); ok {
 			db.objects.remove(p)
 		}
-		db.replace(t, i, old, key, v)
+		db.replace(t, i, old, key, &v)
 		return
 	}
-	r, rec := db.records.alloc(recordClass(len(key), v))
-	record(rec).fill(s, key, v, db.firstUse())
+	r, rec := db.records.alloc(recordClass(len(key), &v))
+	record(rec).fill(s, key, &v, db.firstUse())
 	if v.ExpireAt != 0 {
 		db.track(r, rec)
 	}
@@ -142,7 +142,7 @@ func (db *DB) SetExpiry(s slot.Slot, key []byte, at clock.Millis) bool {
 	db.Changing(s)
 	v := old.value()
 	v.ExpireAt = at
-	db.replace(t, i, old, key, v)
+	db.replace(t, i, old, key, &v)
 	return true
 }
 
@@ -352,7 +352,7 @@ func (db *DB) find(t *table, tag uint64, key []byte) (int, record) {
 
 // replace changes the value of the key at index i of t: in place if the record keeps its layout and class, otherwise
 // with a new record.
-func (db *DB) replace(t *table, i int, old record, key []byte, v Value) {
+func (db *DB) replace(t *table, i int, old record, key []byte, v *Value) {
 	c := recordClass(len(key), v)
 	if old[0] == headOf(len(key), v) && len(old) == c.units()*unitBytes {
 		old.setValue(v)

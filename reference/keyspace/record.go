@@ -33,8 +33,9 @@ const (
 	expiryBytes = 12
 )
 
-// headOf returns the first byte of the record for a key of keyLen bytes and the value v.
-func headOf(keyLen int, v Value) byte {
+// headOf returns the first byte of the record for a key of keyLen bytes and the value v. Values are passed by address
+// here, because copying one that was just written takes a sixth of the time of a SET.
+func headOf(keyLen int, v *Value) byte {
 	head := byte(v.Kind)
 	if v.ExpireAt != 0 {
 		head |= flagExpiring
@@ -61,7 +62,7 @@ func headLen(head byte) int {
 }
 
 // fill writes a whole record, except for its position among the expiring keys.
-func (r record) fill(s slot.Slot, key []byte, v Value, now uint32) {
+func (r record) fill(s slot.Slot, key []byte, v *Value, now uint32) {
 	r[0] = headOf(len(key), v)
 	binary.LittleEndian.PutUint32(r[4:], uint32(s)|now<<slotBits)
 	if r[0]&flagWide != 0 {
@@ -74,7 +75,7 @@ func (r record) fill(s slot.Slot, key []byte, v Value, now uint32) {
 }
 
 // setValue writes a value that needs the same first byte. v.Str may be a part of the record.
-func (r record) setValue(v Value) {
+func (r record) setValue(v *Value) {
 	if r[0]&flagWide != 0 {
 		binary.LittleEndian.PutUint64(r[headBytes+8:], uint64(len(v.Str)))
 	} else {
@@ -168,7 +169,7 @@ func (r record) setPlace(place int) {
 }
 
 // recordClass returns the size class for a key of keyLen bytes and the value v.
-func recordClass(keyLen int, v Value) class {
+func recordClass(keyLen int, v *Value) class {
 	n := headLen(headOf(keyLen, v)) + keyLen + len(v.Str)
 	return classOf((n + unitBytes - 1) / unitBytes)
 }

@@ -45,6 +45,7 @@ func (q *queue) clear() { q.buf, q.head = nil, 0 }
 type freeBuffers struct {
 	buffers [][]byte // the most recently used is the last
 	bytes   int      // total size
+	landing []byte   // see shared
 	unused  int      // how many were not taken since the last call of release
 }
 
@@ -88,13 +89,25 @@ func (s *freeBuffers) give(buf []byte) {
 	}
 }
 
+// sharedBytesMax is the size of requests up to which the next one is read into a shared buffer. Longer ones hardly ever
+// arrive at once.
+const sharedBytesMax = 1 << 19
+
+// shared returns n bytes that stay free: their content is valid until the next request is read.
+func (s *freeBuffers) shared(n int) []byte {
+	if len(s.landing) < n {
+		s.landing = make([]byte, n)
+	}
+	return s.landing[:n]
+}
+
 // release frees the buffers that were not used since the last call.
 func (s *freeBuffers) release() {
 	for _, b := range s.buffers[:s.unused] {
 		s.bytes -= cap(b)
 	}
 	s.buffers = slices.Delete(s.buffers, 0, s.unused)
-	s.unused = len(s.buffers)
+	s.unused, s.landing = len(s.buffers), nil
 }
 
 // consumed returns a buffer without its first head bytes. It moves the rest to the front if that takes no more work

@@ -137,7 +137,7 @@ func (n *Node) executeOne(c *Conn, r *command.Request) (used int) {
 		}
 		return r.Bytes
 	}
-	used = r.Bytes
+	used, c.client.lastBytes = r.Bytes, r.Bytes
 	switch n.engine.ExecutePrepared(s, r) {
 	case command.Parked:
 		c.client.waiting = true

@@ -71,6 +71,7 @@ type clientState struct {
 	closing     bool         // it is closed in this turn; received bytes are ignored
 	activeAt    clock.Millis // time of the last request, or of the reply if it had to wait (mono)
 	overLimitAt clock.Millis // since when the soft limit is exceeded (mono); 0: it is not
+	lastBytes   int          // size of its last request
 	executing   int          // bytes of its requests being executed
 	counted     int          // memory counted in Node.clientMemory
 	exemptBytes int          // bytes of a snapshot in Out, which do not count against a replica's limit

@@ -192,8 +192,11 @@ func appendBulk[T []byte | string](dst []byte, b T) []byte {
 }
 
 func appendHeader(dst []byte, kind byte, n int64) []byte {
-	if uint64(n) < 10 {
-		return append(dst, kind, '0'+byte(n), '\r', '\n')
+	switch u := uint64(n); {
+	case u < 10:
+		return append(dst, kind, '0'+byte(u), '\r', '\n')
+	case u < 100:
+		return append(dst, kind, '0'+byte(u/10), '0'+byte(u%10), '\r', '\n')
 	}
 	dst = append(dst, kind)
 	dst = strconv.AppendInt(dst, n, 10)

@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 	"unsafe"
 
@@ -18,7 +17,6 @@ import (
 )
 
 const (
-	eventsMax  = 512      // per call of epoll_wait
 	acceptsMax = 1000     // accepted connections per event, as in Redis
 	readBytes  = 64 << 10 // per read from a socket
 )
@@ -26,24 +24,11 @@ const (
 // epoll is the event loop for Linux. A single goroutine owns the node, the sockets and the read buffer, so a request
 // never changes goroutines. System calls that cannot block are made raw, because notifying the Go scheduler costs more
 // than the calls themselves.
-//
-// An idle loop is parked in Go's own poller, which watches the epoll instance like any file descriptor. A blocking
-// system call instead would occupy a thread per node and wake Go's monitor thread: 40 to 70 times a second for an idle
-// node, and over a thousand times for one with single requests. The loop could also continue on another thread each
-// time, and wait for a processor.
 type epoll struct {
 	*duties
-	fd      int
-	file    *os.File // wraps fd, for Go's poller
-	parking syscall.RawConn
-	look    func(uintptr) bool // poll as a value, to avoid allocations
-	sleep   time.Duration      // longest sleep of poll
-	found   []unix.EpollEvent  // events from poll
-	timer   int                // timerfd that ends a sleep
-	alarm   time.Time          // when the timer fires
-	wake    int                // eventfd for do
+	poller
+	wake    int // eventfd for do
 	sockets []*socket
-	events  [eventsMax]unix.EpollEvent
 	buffer  [readBytes]byte
 	plain   [readBytes]byte // decrypted data of TLS records
 	resting *socket         // one with data that is not to be read yet (node.Conn.ReadAt); nil: none
@@ -71,7 +56,6 @@ type socket struct {
 
 func newLoop(d *duties, client, bus []net.Listener) (loop, error) {
 	l := &epoll{duties: d}
-	l.look = l.poll
 	if err := l.open(); err != nil {
 		return nil, fmt.Errorf("preparing to wait for connections: %w", err)
 	}
@@ -88,16 +72,7 @@ func newLoop(d *duties, client, bus []net.Listener) (loop, error) {
 
 // open creates the descriptors that the loop waits on.
 func (l *epoll) open() (err error) {
-	if l.fd, err = unix.EpollCreate1(unix.EPOLL_CLOEXEC); err != nil {
-		return err
-	}
-	unix.SetNonblock(l.fd, true) // tells os.NewFile that it can be polled
-	l.file = os.NewFile(uintptr(l.fd), "epoll")
-	if l.parking, err = l.file.SyscallConn(); err == nil {
-		err = l.file.SetReadDeadline(time.Time{}) // fails if Go's poller does not watch it
-	}
-	if err != nil {
-		l.file.Close()
+	if err := l.poller.open(); err != nil {
 		return err
 	}
 	if l.wake, err = unix.Eventfd(0, unix.EFD_NONBLOCK|unix.EFD_CLOEXEC); err != nil {
@@ -149,7 +124,7 @@ func (l *epoll) run() {
 	defer l.closeAll()
 	for sleep := time.Duration(0); !l.over(); sleep = l.turn(l) {
 		l.endRest()
-		for _, event := range l.wait(sleep) {
+		for _, event := range l.wait(sleep, l.alone && l.isBusy(l.at.Mono)) {
 			if s := l.sockets[event.Fd]; s != nil {
 				l.handle(s, event.Events)
 			}
@@ -168,38 +143,6 @@ func (l *epoll) endRest() {
 		if l.sockets[s.fd] == s {
 			l.rewatch(s)
 		}
-	}
-}
-
-// wait returns events, and sleeps only if there are none.
-func (l *epoll) wait(sleep time.Duration) []unix.EpollEvent {
-	l.sleep = sleep
-	l.parking.Read(l.look)
-	return l.found
-}
-
-// poll fetches events. If it returns false, Go's poller parks the loop until there are any, and calls it again.
-func (l *epoll) poll(uintptr) bool {
-	n, _, errno := unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(l.fd), uintptr(unsafe.Pointer(&l.events)), eventsMax,
-		0, 0, 0)
-	if errno != 0 { // EINTR: there may be events
-		n = 0
-	}
-	l.found = l.events[:n]
-	if n > 0 || errno != 0 || l.sleep == 0 {
-		return true
-	}
-	l.setAlarm()
-	return false
-}
-
-// setAlarm sets the timer for this sleep. An earlier time stays, because an unneeded turn is cheaper than setting the
-// timer for every sleep.
-func (l *epoll) setAlarm() {
-	now := time.Now()
-	if at := now.Add(l.sleep); !l.alarm.After(now) || at.Before(l.alarm) {
-		l.alarm = at
-		unix.TimerfdSettime(l.timer, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(l.sleep))}, nil)
 	}
 }
 
@@ -572,7 +515,7 @@ func (l *epoll) closeAll() {
 			}
 		}
 	}
-	l.file.Close()
+	l.poller.close()
 }
 
 func localAddr(fd int) netip.AddrPort {

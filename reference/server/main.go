@@ -41,7 +41,7 @@ func Main(options *config.Config, stdout io.Writer) error {
 	defer signal.Stop(signals)
 	showTitle(options)
 	pid := pidFile(options)
-	s, err := Start(Options{Config: options, Log: out, BeforeServing: func() {
+	s, err := Start(Options{Config: options, Log: out, alone: true, BeforeServing: func() {
 		if pid == "" {
 			return
 		}

@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -38,6 +39,8 @@ type Options struct {
 	Links Links
 	// BeforeServing is called, unless it is nil, when the start can no longer fail, and before any client gets a reply.
 	BeforeServing func()
+
+	alone bool // the process runs nothing but this node
 }
 
 // Server is a running node. All methods may be called from any goroutine.
@@ -100,6 +103,7 @@ func Start(o Options) (*Server, error) {
 	s.duties = &duties{
 		ready: make(chan struct{}), node: n, config: s.config, nodesFile: s.nodesFile, log: s.log,
 		oom: newOOMScore(s.config, s.log), start: s.start, clock: time.Now, links: o.Links, killing: s.killed,
+		alone: o.alone && runtime.GOMAXPROCS(0) > 1,
 	}
 	s.duties.security.Store(security)
 	if s.duties.links == nil {
