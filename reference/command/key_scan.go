@@ -10,6 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/glob"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
+	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -153,7 +154,8 @@ func scan(c *Call) {
 		o.kind = nil
 	}
 	next, found := c.scanKeys(&o, cursor, slot.Count-1)
-	if cursor != 0 && c.DB.LenSlot(keyspace.SlotOfCursor(cursor)) == 0 && c.Defects.Has(defect.ScanEndsAtEmptied) {
+	if c.Defects.Has(defect.ScanEndsAtEmptied) && cursor != 0 && cursor < keyspace.CursorOf(slot.Count) &&
+		c.DB.LenSlot(keyspace.SlotOfCursor(cursor)) == 0 {
 		next, found = 0, nil
 	}
 	if c.Defects.Has(defect.ScanCountsKeys) {
@@ -220,9 +222,9 @@ func scanObject[T any, P object[T]](
 
 // cursorArg parses the cursor of a SCAN command.
 func (c *Call) cursorArg(i int) (uint64, bool) {
-	text := c.Args[i]
+	text := cString(c.Args[i], math.MaxInt)
 	if c.differs("strict cursors") {
-		if len(text) == 0 {
+		if n, ok := resp.ParseInt(text); len(text) == 0 || ok && n < 0 {
 			return 0, false
 		}
 		text = bytes.TrimLeft(text, " \t\n\v\f\r") // strtoul
