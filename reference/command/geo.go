@@ -103,7 +103,8 @@ func (c *Call) placeArg(i int) (p place, ok bool) {
 		return p, false
 	}
 	if math.Abs(p.longitude) > longitudeMax || math.Abs(p.latitude) > latitudeMax {
-		c.Error(fmt.Sprintf("ERR invalid longitude,latitude pair %f,%f", p.longitude, p.latitude))
+		pair := fmt.Sprintf("%f,%f", p.longitude, p.latitude)
+		c.Error("ERR invalid longitude,latitude pair " + strings.NewReplacer("+Inf", "inf", "Inf", "inf").Replace(pair))
 		return p, false
 	}
 	return p, true
