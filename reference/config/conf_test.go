@@ -178,3 +178,13 @@ func TestOptionInOneWord(t *testing.T) {
 		}
 	}
 }
+
+// TestOptionsOfRedis2: files that began as the one of Redis 2.0 to 2.4 still have these lines.
+func TestOptionsOfRedis2(t *testing.T) {
+	for _, line := range []string{"vm-enabled no", "really-use-vm yes", "vm-swap-file swap", "vm-max-memory 1gb",
+		"vm-page-size 64", "vm-pages 1000", "vm-max-threads 0", "shareobjects no", "shareobjectspoolsize 9"} {
+		if _, err := parseText(line + "\n"); err != nil {
+			t.Error(err)
+		}
+	}
+}
