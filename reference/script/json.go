@@ -121,7 +121,7 @@ func boolOption(c lua.Call, i int, setting *bool) lua.Value {
 
 // option returns the index of an argument among several words.
 func option(c lua.Call, i int, words []string) int {
-	text := c.Text(i)
+	text := lua.BeforeNUL(c.Text(i))
 	for n, word := range words {
 		if word == text {
 			return n
@@ -189,7 +189,11 @@ func (e *jsonEncoder) arrayLength(v lua.Value) int {
 	v.Table().Each(func(key, _ lua.Value) bool {
 		f, ok := key.Num()
 		isArray = ok && f >= 1 && f == math.Floor(f)
-		length = max(length, f)
+		if f > math.MaxInt32 { // overflows in cjson: tables with timestamps as keys become objects
+			length = math.MinInt32
+		} else {
+			length = max(length, f)
+		}
 		elements++
 		return isArray
 	})

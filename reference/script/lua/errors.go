@@ -1,6 +1,9 @@
 package lua
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Error is an error in a program or a function of the host.
 type Error struct {
@@ -11,15 +14,31 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Value.String() }
 
+// BeforeNUL returns what C sees of a text: the part before the first NUL.
+func BeforeNUL(text string) string {
+	text, _, _ = strings.Cut(text, "\x00")
+	return text
+}
+
+// message formats the text of an error, in which a NUL ends each argument.
+func message(format string, args []any) string {
+	for i, arg := range args {
+		if text, ok := arg.(string); ok {
+			args[i] = BeforeNUL(text)
+		}
+	}
+	return fmt.Sprintf(format, args...)
+}
+
 // fail raises an error whose message starts with the line.
 func (t *thread) fail(format string, args ...any) {
-	panic(&Error{Value: String(t.where(1) + fmt.Sprintf(format, args...))})
+	panic(&Error{Value: String(t.where(1) + message(format, args))})
 }
 
 // failHere raises an error in an instruction, or in a request of a host function, which has no line.
 func (t *thread) failHere(format string, args ...any) {
 	if t.inHost {
-		panic(&Error{Value: String(fmt.Sprintf(format, args...))})
+		panic(&Error{Value: String(message(format, args))})
 	}
 	t.fail(format, args...)
 }

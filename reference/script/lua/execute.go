@@ -223,7 +223,9 @@ reload:
 				continue
 			}
 			goto arithmetic
-		case opDivide, opModulo, opPower:
+		case opPower, opPowerK:
+			goto arithmetic
+		case opDivide, opModulo:
 			if x, y := at(r, uintptr(i.b)), at(r, uintptr(i.c)); x.isNumber() && y.isNumber() {
 				a.setNumber(arithmetic(i.op, x.num(), y.num()))
 				continue
@@ -253,7 +255,7 @@ reload:
 				continue
 			}
 			goto arithmetic
-		case opModuloK, opPowerK:
+		case opModuloK:
 			if x := at(r, uintptr(i.b)); x.isNumber() {
 				a.setNumber(arithmetic(i.op-opAddK+opAdd, x.num(), at(constants, uintptr(i.c)).num()))
 				continue

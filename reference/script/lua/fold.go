@@ -60,10 +60,3 @@ func modulo(a, b float64) float64 {
 	}
 	return a - math.Floor(a/b)*b
 }
-
-func power(a, b float64) float64 {
-	if b == 2 {
-		return a * a
-	}
-	return math.Pow(a, b)
-}

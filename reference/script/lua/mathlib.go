@@ -11,19 +11,38 @@ func one(f func(float64) float64) Native {
 	return func(c Call) int { return c.Return(Number(f(c.Number(1)))) }
 }
 
+// two is one for two numbers. As in redis-server, the second one is checked first.
+func two(f func(a, b float64) float64) Native {
+	return func(c Call) int {
+		second := c.Number(2)
+		return c.Return(Number(f(c.Number(1), second)))
+	}
+}
+
+// costly counts the steps of a function that sums a series.
+func costly(f Native) Native {
+	return func(c Call) int {
+		c.Spend(seriesSteps)
+		return f(c)
+	}
+}
+
 var mathFunctions = Functions{
-	"abs": one(math.Abs), "acos": one(math.Acos), "asin": one(math.Asin), "atan": one(math.Atan),
-	"ceil": one(math.Ceil), "cos": signed(math.Cos),
-	"cosh": one(math.Cosh), "exp": one(math.Exp), "floor": one(math.Floor), "log": signed(math.Log),
-	"log10": one(math.Log10), "sin": signed(math.Sin),
-	"sinh": one(math.Sinh), "sqrt": one(math.Sqrt), "tan": signed(math.Tan), "tanh": one(math.Tanh),
+	"abs": one(math.Abs), "ceil": one(math.Ceil), "floor": one(math.Floor), "sqrt": one(math.Sqrt),
+	"exp": costly(one(exp)), "log": costly(signed(log)), "log10": costly(one(log10)),
+	"sin": costly(signed(sin)), "cos": costly(signed(cos)), "tan": costly(signed(tan)),
+	"asin": costly(one(asin)), "acos": costly(one(acos)), "atan": costly(one(atan)),
+	"sinh": costly(one(sinh)), "cosh": costly(one(cosh)), "tanh": one(tanh),
 	"deg":   one(func(f float64) float64 { return f / (math.Pi / 180) }),
 	"rad":   one(func(f float64) float64 { return f * (math.Pi / 180) }),
-	"atan2": func(c Call) int { return c.Return(Number(math.Atan2(c.Number(1), c.Number(2)))) },
+	"atan2": costly(two(atan2)),
 	"fmod":  remainder,
 	"mod":   remainder,
-	"pow":   func(c Call) int { return c.Return(Number(math.Pow(c.Number(1), c.Number(2)))) },
-	"ldexp": func(c Call) int { return c.Return(Number(math.Ldexp(c.Number(1), c.Int32(2)))) },
+	"pow":   costly(two(power)),
+	"ldexp": func(c Call) int {
+		exponent := c.Int32(2)
+		return c.Return(Number(math.Ldexp(c.Number(1), exponent)))
+	},
 	"frexp": func(c Call) int {
 		fraction, exponent := math.Frexp(c.Number(1))
 		return c.ReturnTwo(Number(fraction), Int(exponent))
@@ -94,8 +113,18 @@ func signed(f func(float64) float64) Native {
 
 // remainder is math.fmod.
 func remainder(c Call) int {
-	divisor := c.Number(2)
-	return signed(func(f float64) float64 { return math.Mod(f, divisor) })(c)
+	return two(func(a, b float64) float64 {
+		rest := math.Mod(a, b)
+		switch {
+		case a != a:
+			return a
+		case b != b:
+			return b
+		case rest != rest:
+			return math.Copysign(rest, -1)
+		}
+		return rest
+	})(c)
 }
 
 // Chance is the random number generator of math.random: lrand48, as in Redis.

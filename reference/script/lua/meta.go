@@ -90,11 +90,14 @@ func (t *thread) checkKey(key Value) {
 
 var arithmeticEvents = [...]string{"__add", "__sub", "__mul", "__div", "__mod", "__pow"}
 
-// arithmetic calculates with values that are not both numbers.
+// arithmetic calculates powers, and with values that are not both numbers.
 func (t *thread) arithmetic(op opcode, a, b Value) Value {
 	x, isNumber := a.ToNumber()
 	y, areNumbers := b.ToNumber()
 	if isNumber && areNumbers {
+		if op == opPower && !isSimplePower(x, y) {
+			t.spend(seriesSteps)
+		}
 		return Number(arithmetic(op, x, y))
 	}
 	event := arithmeticEvents[op-opAdd]

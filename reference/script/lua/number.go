@@ -68,8 +68,11 @@ func parseNumber(s string) (float64, bool) {
 			return 0, false
 		}
 	}
-	if digits := strings.TrimLeft(text, "+-"); len(digits) > 1 && digits[1]|0x20 == 'x' &&
-		!strings.ContainsAny(text, "pP") {
+	digits := strings.TrimLeft(text, "+-")
+	if digits[0]|0x20 == 'n' {
+		return notANumber(text[0] == '-'), true
+	}
+	if len(digits) > 1 && digits[1]|0x20 == 'x' && !strings.ContainsAny(text, "pP") {
 		text += "p0"
 	}
 	f, err := strconv.ParseFloat(text, 64)
@@ -77,6 +80,30 @@ func parseNumber(s string) (float64, bool) {
 		return 0, false
 	}
 	return f, true
+}
+
+// notANumber returns the NaN of C, whose bits differ from those of math.NaN.
+func notANumber(negative bool) float64 {
+	bits := uint64(0x7ff8) << 48
+	if negative {
+		bits |= 1 << 63
+	}
+	return math.Float64frombits(bits)
+}
+
+// remarkEnd returns the length of the word in parentheses that may follow nan, or 0.
+func remarkEnd(s string) int {
+	if !strings.HasPrefix(s, "(") {
+		return 0
+	}
+	i := 1
+	for i < len(s) && (isDigit(s[i]) || s[i] == '_' || s[i]|0x20 >= 'a' && s[i]|0x20 <= 'z') {
+		i++
+	}
+	if !strings.HasPrefix(s[i:], ")") {
+		return 0
+	}
+	return i + 1
 }
 
 // numberEnd returns the length of the number at the start of a text.
@@ -87,7 +114,10 @@ func numberEnd(s string) int {
 	}
 	for _, word := range []string{"infinity", "inf", "nan"} {
 		if len(s) >= i+len(word) && strings.EqualFold(s[i:i+len(word)], word) {
-			return i + len(word)
+			if i += len(word); word == "nan" {
+				i += remarkEnd(s[i:])
+			}
+			return i
 		}
 	}
 	isOne, exponent := isDigit, byte('e')
