@@ -145,11 +145,11 @@ func (r *scriptRun) refuses(cmd *Command, args [][]byte) string {
 	obeyed := r.c.Session.Primary
 	switch {
 	case cmd == nil:
-		return "ERR Unknown Redis command called from script"
+		return e.scripts.fresh.Worded(script.ErrUnknownCommand)
 	case !cmd.takes(len(args)):
-		return "ERR Wrong number of args calling Redis command from script"
+		return e.scripts.fresh.Worded(script.ErrArity)
 	case cmd.Flags.Has(NoScript) && !e.debugging.allowsDenyScripts:
-		return "ERR This Redis command is not allowed from script"
+		return e.scripts.fresh.Worded(script.ErrNotAllowed)
 	case r.c.Session.guarded && !e.Defects.Has(defect.ScriptsUnguarded):
 		if problem := e.forbidsScript(r.c.Session, cmd, args); problem != "" {
 			return problem

@@ -66,11 +66,11 @@ func (in *Interpreter) pcall(c lua.Call) int {
 // command runs a command and returns its reply.
 func (in *Interpreter) command(c lua.Call) (v lua.Value, failed bool) {
 	if c.Len() == 0 {
-		return failure(c, "ERR Please specify at least one argument for this redis lib call"), true
+		return failure(c, in.Worded(errNoArguments)), true
 	}
 	args, ok := in.words.read(c, in.ShortestNumbers)
 	if !ok {
-		return failure(c, "ERR Lua redis lib command arguments must be strings or integers"), true
+		return failure(c, in.Worded(errArgumentType)), true
 	}
 	c.Spend(callCost + len(in.words.bytes)/16)
 	bytes := in.run.host.Call(args, in.run.proto, in.run.replicate)
@@ -101,7 +101,7 @@ func (r *request) read(c lua.Call, shortest bool) ([][]byte, bool) {
 		v := c.Arg(i + 1)
 		if text, ok := v.Str(); ok {
 			r.bytes = append(r.bytes, text...)
-		} else if f, ok := v.Num(); ok && shortest {
+		} else if f, ok := v.Num(); ok && shortest && f == f { // NaN keeps its sign
 			r.bytes = resp.AppendShortest(r.bytes, f+0) // without the sign of -0
 		} else if ok {
 			r.bytes = lua.AppendNumber(r.bytes, f, 17)
@@ -132,7 +132,7 @@ func errorReply(c lua.Call) int {
 	if c.Len() != 1 || !ok {
 		return c.Return(failure(c, "ERR wrong number or type of arguments"))
 	}
-	code, text, several := strings.Cut(strings.TrimPrefix(message, "-"), " ")
+	code, text, several := strings.Cut(strings.TrimPrefix(lua.BeforeNUL(message), "-"), " ")
 	if !several {
 		code, text = "ERR", code
 	}
@@ -214,9 +214,9 @@ func (in *Interpreter) aclCheck(c lua.Call) int {
 	args, ok := in.words.read(c, in.ShortestNumbers)
 	switch {
 	case c.Len() == 0:
-		return refuse(c, "Please specify at least one argument for this redis lib call")
+		return c.Raise(failure(c, in.Worded(errNoArguments)))
 	case !ok:
-		return refuse(c, "Lua redis lib command arguments must be strings or integers")
+		return c.Raise(failure(c, in.Worded(errArgumentType)))
 	}
 	may, known := in.run.host.Allowed(args)
 	if !known {

@@ -26,7 +26,7 @@ var bitFunctions = lua.Functions{
 func fold(op func(a, b uint32) uint32) lua.Native {
 	return func(c lua.Call) int {
 		v := bitArg(c, 1)
-		for i := 2; i <= c.Len(); i++ {
+		for i := c.Len(); i > 1; i-- {
 			v = op(v, bitArg(c, i))
 		}
 		return returnBits(c, v)

@@ -174,11 +174,11 @@ func replyTable(w *resp.Writer, t *lua.Table, bools bool, depth int) {
 // replySpecial writes a table whose single field names a RESP type, and reports whether it is one.
 func replySpecial(w *resp.Writer, t *lua.Table, bools bool, depth int) bool {
 	if text, ok := t.Field("err").Str(); ok {
-		w.Error(text)
+		w.Error(lua.BeforeNUL(text))
 		return true
 	}
 	if text, ok := t.Field("ok").Str(); ok {
-		w.Simple(line(text))
+		w.Simple(line(lua.BeforeNUL(text)))
 		return true
 	}
 	if number, ok := t.Field("double").Num(); ok {

@@ -177,7 +177,11 @@ func (in *Interpreter) fail(err lua.Value, w *resp.Writer) (counted bool) {
 		counted = t.Field("ignore_error_stats_update").Truth()
 	}
 	if source, line, ok := in.machine.Position(); ok {
-		text = fmt.Sprintf("%s script: %s, on %s:%d.", text, in.run.name, source, line)
+		name := in.run.name + ", "
+		if in.isValkeySince("9.1.0") {
+			name = ""
+		}
+		text = fmt.Sprintf("%s script: %son %s:%d.", text, name, source, line)
 	}
 	w.Error(text)
 	return counted

@@ -263,10 +263,10 @@ func (u *unpacker) pairs(n, depth int) lua.Value {
 		key := u.value(depth + 1)
 		value := u.value(depth + 1)
 		if key.IsNil() {
-			u.c.Fail("table index is nil")
+			u.c.Raise(lua.String("table index is nil"))
 		}
 		if number, ok := key.Num(); ok && number != number {
-			u.c.Fail("table index is NaN")
+			u.c.Raise(lua.String("table index is NaN"))
 		}
 		t.Set(key, value)
 	}

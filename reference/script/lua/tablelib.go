@@ -2,8 +2,8 @@ package lua
 
 var tableFunctions = Functions{
 	"concat": func(c Call) int {
-		t := c.Table(1)
 		separator := c.optText(2, "")
+		t := c.Table(1)
 		i, last := c.OptInt32(3, 1), 0
 		if c.Arg(4).IsNil() {
 			last = t.Len()
