@@ -234,6 +234,11 @@
   verified: true
   checked: redis-server 7.2.6
   differs:
+    - &unlocked
+      ids: [setup/nodesconf/16]
+      because: Each save replaces nodes.conf by a new file, and the lock stays on the old one
+      source: https://github.com/redis/redis/pull/10924
+      fault: Redis since 7.2, and Valkey, start with the nodes.conf of a running node
     - &wordless
       ids: [basics/login/4]
       because: The error is omitted if the client has other replies pending
@@ -288,6 +293,7 @@
       because: A script that EVAL had run before SCRIPT LOAD is still removed to make room for others
       source: https://github.com/valkey-io/valkey/issues/637
       fault: Redis since 7.4 forgets loaded scripts that EVAL had run before
+    - *unlocked
     - *wordless
     - *unsized
     - *torn
@@ -325,6 +331,7 @@
   checked: redis-server 8.0.2
   differs:
     - *unloaded
+    - *unlocked
     - *wordless
     - *unsized
     - *torn
@@ -351,6 +358,7 @@
   checked: a candidate of redis-server 8.8
   differs:
     - *unloaded
+    - *unlocked
     - *wordless
     - *unsized
     - *torn
@@ -394,6 +402,7 @@
   verified: true
   checked: valkey-server 7.2.13
   differs:
+    - *unlocked
     - *wordless
     - *unsized
     - *torn
@@ -409,6 +418,7 @@
   verified: true
   checked: valkey-server 8.0.9
   differs:
+    - *unlocked
     - *wordless
     - *unsized
     - *torn
@@ -449,6 +459,7 @@
   verified: true
   checked: valkey-server 8.1.7
   differs:
+    - *unlocked
     - *unsized
     - *torn
     - *ownerless

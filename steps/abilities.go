@@ -29,6 +29,7 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"nodes-conf-edit": able[target.ConfWriter]("write a node's nodes.conf"),
 		"config":          ableToConfigure,
 		"config-file":     startedWithFile,
+		"debug":           debugMissing,
 		"redis-cli":       redisCLIMissing,
 		"exporter":        exporterMissing,
 		"controller":      controllerMissing,
@@ -151,6 +152,17 @@ func appendOnlyMissing(ctx context.Context, n target.Node) string {
 	return ""
 }
 
+// debugMissing checks that the server has DEBUG and allows it. It does not send DEBUG, since others may use the server.
+func debugMissing(ctx context.Context, n target.Node) string {
+	if !hasCommand(ctx, n, "debug") {
+		return "the server has no DEBUG"
+	}
+	if target.ForbidsDebug(ctx, n) {
+		return "the node was started without " + target.DebugOption + " yes"
+	}
+	return ""
+}
+
 // startedWithFile checks that the node has a configuration file, which CONFIG REWRITE needs.
 func startedWithFile(ctx context.Context, n target.Node) string {
 	reply, err := target.Ask(ctx, n.Addr(), "INFO", "server")
@@ -196,12 +208,16 @@ func replicateNoOneMissing(ctx context.Context, n target.Node) string {
 // commandMissing checks that the server has the command that an ability is named after.
 func commandMissing(name string) func(context.Context, target.Node) string {
 	return func(ctx context.Context, n target.Node) string {
-		reply, err := target.Ask(ctx, n.Addr(), "COMMAND", "INFO", name)
-		if err == nil && len(reply.Items) == 1 && len(reply.Items[0].Items) > 0 {
+		if hasCommand(ctx, n, name) {
 			return ""
 		}
 		return "the server has no " + strings.ToUpper(name) + " (" + abilitySince[name] + ")"
 	}
+}
+
+func hasCommand(ctx context.Context, n target.Node, name string) bool {
+	reply, err := target.Ask(ctx, n.Addr(), "COMMAND", "INFO", name)
+	return err == nil && len(reply.Items) == 1 && len(reply.Items[0].Items) > 0
 }
 
 // lackOf classifies the reason why a scenario cannot run on a target.

@@ -195,6 +195,8 @@ func (w *World) detail(name, what string) (string, error) {
 		return itoa(m.BusPort()), nil
 	case "plainport":
 		return m.plainPort, nil
+	case "dir":
+		return w.folderOf(m)
 	case "password":
 		return string(m.way.Password), nil
 	case "id":
@@ -205,6 +207,13 @@ func (w *World) detail(name, what string) (string, error) {
 		return m.id, nil
 	}
 	return "", nonsense("a node has no %s", what)
+}
+
+// folderOf returns the folder of a node, as the node names it.
+func (w *World) folderOf(m *member) (string, error) {
+	reply, err := m.ask(w.ctx, "CONFIG", "GET", "dir")
+	dir, _ := reply.Get("dir")
+	return dir.Text, w.silence(m, err)
 }
 
 // unusedPort reserves a port whose bus port is free too. No node or puppet of another scenario gets it before this

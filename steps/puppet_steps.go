@@ -52,6 +52,7 @@ func (w *World) puppetActions() []sentence {
 		{`puppet ` + played + ` asks node ` + one + ` to hand over`, w.puppetWantsHandover},
 		{`every node forgets puppet ` + played, w.everyNodeForgets},
 		{`puppet ` + played + ` votes for (nobody|everybody)( in the epoch before)?`, w.puppetVotes},
+		{`puppet ` + played + ` answers the last request for its vote`, w.puppetVotesLate},
 		{`puppet ` + played + ` answers nothing any more`, w.puppetFallsSilent},
 		{`puppet ` + played + ` answers again`, w.puppetAnswersAgain},
 		{`puppet ` + played + ` moves to another port`, w.puppetMovesPort},
@@ -387,6 +388,14 @@ func (w *World) puppetVotes(name, forWhom, before string) error {
 			late = 1
 		}
 		p.Vote(forWhom == "everybody", late)
+	}
+	return err
+}
+
+func (w *World) puppetVotesLate(name string) error {
+	p, err := w.puppet(name)
+	if err == nil && !p.VoteLate() {
+		return nonsense("nobody has asked puppet %s for its vote", name)
 	}
 	return err
 }

@@ -22,6 +22,7 @@ func (w *World) setupActions() []sentence {
 		{`every replica is in sync`, w.giveReplicasInSync},
 		{`node ` + one + ` meets node ` + one, w.meets},
 		{`node ` + one + ` is given slots (\d+)-(\d+)`, w.giveSlots},
+		{`node ` + one + ` is given the (even|odd) slots`, w.giveEverySecondSlot},
 		{`the other nodes forget node ` + one, w.othersForget},
 		{`every node is told to delete slot (\d+)`, func(slot int) error { return w.everyNodeDeletes(slot, slot) }},
 		{`every node is told to delete slots (\d+)-(\d+)`, w.everyNodeDeletes},
@@ -128,6 +129,21 @@ func (w *World) giveSlots(name string, from, to int) error {
 		return err
 	}
 	return w.silence(m, m.demand(w.ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(from, to)...)...))
+}
+
+// giveEverySecondSlot makes the longest list of slots that a node can have.
+func (w *World) giveEverySecondSlot(name, which string) error {
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	args := []string{"CLUSTER", "ADDSLOTS"}
+	for slot := range wire.Slots {
+		if (slot%2 == 0) == (which == "even") {
+			args = append(args, itoa(slot))
+		}
+	}
+	return w.silence(m, m.demand(w.ctx, args...))
 }
 
 func (w *World) othersForget(name string) error {

@@ -302,6 +302,17 @@ func (p *Puppet) answer(link net.Conn, f *bus.Frame) error {
 	return nil
 }
 
+// VoteLate answers the last request for its vote, and reports whether there was one.
+func (p *Puppet) VoteLate() bool {
+	for _, seen := range slices.Backward(p.Log.All()) {
+		if request := seen.Frame; request.Type == bus.VoteRequest {
+			p.giveVote(request, request.CurrentEpoch)
+			return true
+		}
+	}
+	return false
+}
+
 // giveVote sends a vote. It ignores errors: the candidate may be gone.
 func (p *Puppet) giveVote(request *bus.Frame, epoch uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), writeLimit)

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strconv"
@@ -52,6 +53,13 @@ func NodeOptions() map[string]string {
 		"appendonly":          "no",
 		"protected-mode":      "no",
 	}
+}
+
+// ForbidsDebug reports whether a node has DebugOption, and was started without it.
+func ForbidsDebug(ctx context.Context, n Node) bool {
+	reply, err := Ask(ctx, n.Addr(), "CONFIG", "GET", DebugOption)
+	value, _ := reply.Get(DebugOption)
+	return err == nil && value.Text == "no"
 }
 
 // AnnounceOptions make a node announce a client port on this machine, and the bus port that belongs to it.

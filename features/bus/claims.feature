@@ -337,6 +337,15 @@ Feature: Claims
       And within 2 node timeouts the key count of node A is 1
       And "GET alpha" sent to node A gives bulk "x"
 
+    @id:bus/dirty/6 @must @needs:puppet
+    Scenario: A primary that loses several slots to one claim deletes the keys of all of them
+      Given a cluster of 3 primaries
+      And a cluster client writes 200 keys of slots 0-99
+      And key "hello" holds "x"
+      And a puppet X joins
+      When puppet X claims slots 0-99 with config epoch 99
+      Then within 2 node timeouts the key count of node A is 1
+
     @id:bus/dirty/3 @must @needs:puppet @cmd:client-pause
     Scenario: A primary that loses a slot to a claim while writes are paused deletes its keys too
       Writes are also paused during a manual failover, when the primary may lose a slot too.

@@ -101,3 +101,15 @@ Feature: Elections
       And puppet Y says that node A may be failing
       Then within 5 node timeouts node A1 has sent puppet X an auth-req
       And for 6 node timeouts nodes A1 are replicas
+
+    @id:bus/elections/9 @must @needs:puppet @needs:kill
+    Scenario: Votes that arrive after the election has timed out do not count
+      When node A is killed
+      And puppet X says that node A may be failing
+      And puppet Y says that node A may be failing
+      Then within 5 node timeouts node A1 has sent puppet X an auth-req
+      And within 1 node timeout node A1 has sent puppet Y an auth-req
+      And for 3 node timeouts nodes A1 are replicas
+      When puppet X answers the last request for its vote
+      And puppet Y answers the last request for its vote
+      Then for 1 node timeout nodes A1 are replicas

@@ -107,6 +107,18 @@ Feature: Votes
       When puppet X asks node A for its vote in the next epoch although its primary is up
       Then for 1 node timeout node A has given puppet X 0 votes
 
+    @id:bus/votes/13 @must @needs:puppet
+    Scenario: A primary does not vote for an unknown node, and keeps its epoch
+      Given a cluster of 3 primaries
+      And a puppet Z that nobody has met
+      And puppet Z becomes a replica of node C
+      And CLUSTER INFO on node A is noted
+      When puppet Z asks node A for its vote in the next epoch although its primary is up
+      Then for 1 node timeout node A has given puppet Z 0 votes
+      And CLUSTER INFO on node A has risen by:
+        | field                 | value |
+        | cluster_current_epoch | 0     |
+
   Rule: A primary does not vote for a replica whose claim is older than what it knows about the slots
 
     @id:bus/votes/9 @must @needs:puppet

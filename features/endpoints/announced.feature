@@ -73,6 +73,8 @@ Feature: Announced addresses and ports
       When "cluster-announce-ip" is set to "127.0.0.2" on node A
       Then CLUSTER NODES on node A gives node A the address bulk "127.0.0.2:<A.port>@<A.busport>"
       And within 2 node timeouts "GET hello" sent to node B gives error "MOVED 866 127.0.0.2:<A.port>"
+      When "cluster-announce-ip" is set to "127.0.0.3" on node A
+      Then within 3 node timeouts "GET hello" sent to node B gives error "MOVED 866 127.0.0.3:<A.port>"
       When "cluster-announce-ip" is set to "" on node A
       Then within 3 node timeouts CLUSTER NODES on node A gives node A the address bulk "<A.ip>:<A.port>@<A.busport>"
       And within 3 node timeouts "GET hello" sent to node B gives error "MOVED 866 <A.addr>"

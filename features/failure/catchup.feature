@@ -230,6 +230,25 @@ Feature: Nodes with outdated data
         | sync_full       | 0     |
         | sync_partial_ok | 2     |
 
+    @id:failure/resync/24 @must @needs:proxy @needs:kill @cmd:cluster-failover @cmd:psync
+    Scenario: A replica that was behind at a failover gets the missing writes from the backlog of the new primary
+      Given a cluster of 1 primary with 2 replicas each
+      And key "hello" holds "x"
+      And every replica is in sync
+      When replication between node A and node A2 stands still
+      And a client sends "SET hello missed" to node A
+      Then within 2 node timeouts a read-only client of node A1 reads "missed" from key "hello"
+      When node A is killed
+      And a client sends to node A1:
+        | command                   | reply       |
+        | CONFIG RESETSTAT          | simple "OK" |
+        | CLUSTER FAILOVER TAKEOVER | simple "OK" |
+      Then within 10 node timeouts a read-only client of node A2 reads "missed" from key "hello"
+      And within 5 node timeouts INFO stats on node A1 says:
+        | field           | value |
+        | sync_full       | 0     |
+        | sync_partial_ok | 1     |
+
     @id:failure/resync/2 @must @slow @needs:config @cmd:psync
     Scenario: A replica stays connected while nothing is written
       Given a cluster of 1 primary with 1 replica each

@@ -36,6 +36,25 @@ Feature: The link between a replica and its primary
       Then within 8 node timeouts a read-only client of node B reads "new" from key "{hello}2"
       And within 3 node timeouts the replica of puppet X has acknowledged every byte
 
+    @id:failure/link/31 @must @needs:puppet @cmd:cluster-replicate
+    Scenario: A replica that is behind keeps keys whose expiry has passed, since the next write may remove it
+      Given a cluster of 1 primary and 1 node without slots
+      And a puppet X joins
+      And puppet X claims slot 866 with config epoch 99
+      When puppet X answers PSYNC with a snapshot between two marks in which "hello" is "x"
+      And a client sends "CLUSTER REPLICATE <X.id>" to node B
+      And puppet X sends its replica "PEXPIREAT hello 1000"
+      And puppet X sends its replica "SET {hello}2 y PXAT 1000"
+      And puppet X sends its replica "SET {hello}3 1 PXAT 1000"
+      Then within 3 node timeouts the replica of puppet X has acknowledged every byte
+      When puppet X sends its replica "PERSIST hello"
+      And puppet X sends its replica "PEXPIREAT {hello}2 99999999999999"
+      And puppet X sends its replica "INCR {hello}3"
+      And puppet X sends its replica "PERSIST {hello}3"
+      Then within 3 node timeouts a read-only client of node B reads "2" from key "{hello}3"
+      And a read-only client of node B reads "x" from key "hello"
+      And a read-only client of node B reads "y" from key "{hello}2"
+
     @id:failure/link/2 @must @needs:puppet @cmd:cluster-replicate
     Scenario Outline: A replica asks again when its primary answers <answer>
       Given a cluster of 1 primary and 1 node without slots

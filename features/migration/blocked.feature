@@ -24,6 +24,13 @@ Feature: Blocked clients
       When every node is told to delete slot 866
       Then within 3 node timeouts the answer is an error that begins with "CLUSTERDOWN"
 
+    @id:migration/blocked/17 @must @needs:config @cmd:blpop
+    Scenario: A blocked client gets CLUSTERDOWN when the slot loses its owner and the cluster stays up
+      Given a cluster of 3 primaries where "cluster-require-full-coverage" is "no"
+      When a client sends "BLPOP hello 0" to node A and waits
+      And every node is told to delete slot 866
+      Then within 3 node timeouts the answer is error "CLUSTERDOWN Hash slot not served"
+
     @id:migration/blocked/3 @must @cmd:blpop @needs:kill
     Scenario: A blocked client gets CLUSTERDOWN when the cluster goes down
       Given a cluster of 3 primaries

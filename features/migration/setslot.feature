@@ -21,6 +21,15 @@ Feature: SETSLOT
       And a client sends "CLUSTER SETSLOT 866 STABLE" to node A1
       Then the reply is error "ERR Please use SETSLOT only with masters."
 
+    @id:migration/setslot/18 @must @cmd:cluster-setslot
+    Scenario: A slot cannot be imported from a replica or an unknown node
+      Given a cluster of 3 primaries with 1 replica each
+      When a client sends to node A:
+        | command                                     | reply                                            |
+        | CLUSTER SETSLOT 9059 IMPORTING <B1.id>      | error "ERR Target node is not a master"          |
+        | CLUSTER SETSLOT 9059 IMPORTING <40.letters> | error "ERR I don't know about node <40.letters>" |
+      Then CLUSTER NODES on node A shows no open slot
+
     @id:migration/setslot/2 @must @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT NODE is refused by an owner that still has keys of the slot
       Given a cluster of 3 primaries
@@ -115,6 +124,18 @@ Feature: SETSLOT
         | CLUSTER SETSLOT 1 NODE <B.id>   | simple "OK" |
       Then within 3 node timeouts every node names B as the owner of slot 1
       And every node gives node B config epoch 4
+
+    @id:migration/setslot/17 @must @needs:puppet @cmd:cluster-setslot
+    Scenario: After an election that nobody has won, the target of a migration takes an epoch above the current one
+      Given a cluster of 3 primaries
+      And a puppet X joins as a replica of node A
+      And slot 866 is migrating from node A to node C
+      When puppet X asks node C for its vote in the next epoch
+      Then within 1 node timeout CLUSTER INFO on node C says:
+        | field                 | value |
+        | cluster_current_epoch | 4     |
+      When slot 866 is assigned to node C on every node
+      Then node C gives node C config epoch 5
 
     @id:migration/setslot/9 @must @cmd:cluster-setslot
     Scenario: A primary without slots stays a primary when it is told the new owner of a slot

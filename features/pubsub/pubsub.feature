@@ -484,6 +484,14 @@ Feature: Publish and subscribe
       And slot 866 is assigned to node B on every node
       Then within 3 node timeouts all subscribers are unsubscribed from shard channel "hello"
 
+    @id:pubsub/shard/24 @must @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
+    Scenario: Subscribers of a shard channel with a long name are unsubscribed when its slot moves
+      Given a cluster of 3 primaries
+      When a client subscribes to shard channel "{hello}<300.letters>" on node A
+      And slot 866 is migrating from node A to node B
+      And slot 866 is assigned to node B on every node
+      Then within 3 node timeouts the subscriber is unsubscribed from shard channel "{hello}<300.letters>"
+
     @id:pubsub/shard/13 @must @since:7.0 @cmd:ssubscribe
     Scenario: Subscribers of a shard channel stay subscribed when another slot loses its owner
       Given a cluster of 3 primaries

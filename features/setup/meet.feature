@@ -130,6 +130,16 @@ Feature: Joining nodes
       When every node is restarted
       Then within 5 node timeouts every node lists nodes A, B, C as connected
 
+    @id:setup/meet/14 @should @since:7.0 @needs:config-file @needs:kill @needs:restart
+    Scenario: A node does not start if its bus port is in use
+      Given 2 nodes that do not know each other
+      When a client sends "CONFIG REWRITE" to node B
+      And node B is killed
+      And in redis.conf of node B "cluster-port" is replaced by the lines:
+        | line                     |
+        | cluster-port <A.busport> |
+      Then node B refuses to start
+
   Rule: A node has a unique id of 40 hexadecimal digits, which it keeps for its whole life
 
     @id:setup/id/1 @must @harmless @cmd:cluster-myid

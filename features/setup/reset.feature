@@ -129,6 +129,16 @@ Feature: Resetting nodes, and setting epochs by hand
       And within 3 node timeouts every node gives node A config epoch 4
       And "CLUSTER BUMPEPOCH" sent to node A gives simple "STILL 4"
 
+    @id:setup/epoch/6 @must @needs:puppet @cmd:cluster-bumpepoch
+    Scenario: After an election that nobody has won, CLUSTER BUMPEPOCH takes an epoch above the current one
+      Given a cluster of 3 primaries
+      And a puppet X joins as a replica of node A
+      When puppet X asks node C for its vote in the next epoch
+      Then within 1 node timeout CLUSTER INFO on node C says:
+        | field                 | value |
+        | cluster_current_epoch | 4     |
+      And "CLUSTER BUMPEPOCH" sent to node C gives simple "BUMPED 5"
+
   Rule: FLUSHSLOTS removes all slots from a node without keys
 
     @id:setup/flushslots/1 @must @cmd:cluster-flushslots

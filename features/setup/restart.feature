@@ -43,6 +43,23 @@ Feature: What a node remembers after a restart
       And within 10 node timeouts every node reports cluster_state "ok"
       And every node assigns slots 0-5460 to A, 5461-10922 to B, 10923-16383 to C
 
+    @id:setup/restart/19 @must @needs:kill @needs:restart @cmd:cluster-addslots
+    Scenario: Nodes that own every second slot have the same slots after a restart
+      Their lines in nodes.conf and CLUSTER NODES have more than 40,000 bytes.
+
+      Given 2 nodes that do not know each other
+      And node A is given the even slots
+      And node B is given the odd slots
+      And node A meets node B
+      And within 5 node timeouts every node counts 8192 slots of A, 8192 of B
+      When nodes A, B are killed together
+      And node A is restarted
+      Then node A counts 8192 slots of A, 8192 of B
+      When node B is restarted
+      Then within 10 node timeouts every node reports cluster_state "ok"
+      And a key of slot 16382 is served by node A, and every other node says MOVED to A
+      And a key of slot 16383 is served by node B, and every other node says MOVED to B
+
     @id:setup/restart/3 @must @needs:kill @needs:restart @cmd:cluster-setslot
     Scenario: A migrating slot is still migrating after a restart
       Given a cluster of 3 primaries
@@ -321,6 +338,21 @@ Feature: What a node remembers after a restart
       And node A is restarted
       Then CLUSTER NODES on node A gives node B the address bulk "[::1]:<B.port>@<B.busport>"
 
+    @id:setup/nodesconf/15 @must @needs:kill @needs:restart @needs:nodes-conf-edit
+    Scenario Outline: A node knows the slots of another that has the flag <flag> in nodes.conf
+      Given a cluster of 2 primaries
+      When nodes A, B are killed together
+      And in nodes.conf of node A " master " is replaced by " master,<flag> "
+      And node A is restarted
+      Then node A flags node B as "<flag>"
+      And node A names B as the owner of slot 16383
+
+      Examples:
+        | flag       |
+        | fail       |
+        | noaddr     |
+        | nofailover |
+
     @id:setup/nodesconf/3 @must @needs:kill @needs:restart @needs:nodes-conf-edit
     Scenario: A node with an empty nodes.conf starts with a new id
       Given a cluster of 3 primaries and 1 node without slots
@@ -338,3 +370,18 @@ Feature: What a node remembers after a restart
       And node D is restarted
       Then node D has the id it had before
       And within 5 node timeouts every node lists nodes A, B, C, D as connected
+
+    @id:setup/nodesconf/16 @should @needs:config-file @needs:kill @needs:restart @cmd:cluster-saveconfig
+    Scenario: A second server starts with the nodes.conf of another only after that one has ended
+      Given 2 nodes that do not know each other
+      When a client sends "CLUSTER SAVECONFIG" to node A
+      And a client sends "CONFIG REWRITE" to node B
+      And node B is killed
+      And in redis.conf of node B "dir" is replaced by the lines:
+        | line          |
+        | dir "<A.dir>" |
+      Then node B refuses to start
+      When node A is killed
+      And node B is restarted
+      Then "CLUSTER MYID" sent to node B gives bulk "<A.id>"
+      And node B is killed

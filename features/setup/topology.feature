@@ -337,6 +337,17 @@ Feature: Cluster information
       And CLUSTER SHARDS on nodes A, B gives node A the health bulk "online"
       And nodes A, B assign slots 10923-16383 to C
 
+    @id:setup/shards/9 @must @since:7.0 @needs:kill @cmd:cluster-shards @cmd:cluster-slots
+    Scenario: CLUSTER SHARDS and SLOTS show nodes that are only suspected like any other
+      Given a cluster of 3 primaries with 1 replica each
+      And key "foo" holds "x"
+      And within 5 node timeouts CLUSTER SLOTS on every node names replica C1 after C
+      When nodes B, C, C1 are killed together
+      Then within 5 node timeouts node A marks nodes C, C1 as "fail?"
+      And CLUSTER SHARDS on node A gives node C the health bulk "online"
+      And CLUSTER SHARDS on node A gives node C1 the health bulk "online"
+      And CLUSTER SLOTS on node A gives node C1 the port integer <C1.port>
+
   Rule: CLUSTER SLOTS leaves out replicas that have failed or have no data yet
 
     @id:setup/slots/5 @must @since:7.0 @cmd:cluster-slots @cmd:eval

@@ -237,6 +237,7 @@ func (s *Scenario) readSteps(steps []*messages.PickleStep) error {
 		if wanted, ok := ParseShape(step.Text); ok && s.Shape == (Shape{}) {
 			s.Shape = wanted
 		}
+		s.needDebug(StepText(step))
 		if err := s.needLibrary(step.Text); err != nil {
 			return err
 		}

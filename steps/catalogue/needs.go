@@ -76,8 +76,23 @@ func (s *Scenario) needLibrary(step string) error {
 	if _, err := clients.Find(m[1]); err != nil {
 		return err
 	}
-	if need := LibraryNeed + m[1]; !slices.Contains(s.Needs, need) {
-		s.Needs, s.Tags = append(s.Needs, need), append(s.Tags, "@needs:"+need)
-	}
+	s.need(LibraryNeed + m[1])
 	return nil
+}
+
+// sendsDebug matches a step or a table with a request for DEBUG.
+var sendsDebug = regexp.MustCompile(`["|] ?DEBUG [A-Z]`)
+
+// needDebug adds the ability debug if a step sends DEBUG, which is no part of the protocol and off by default.
+func (s *Scenario) needDebug(step string) {
+	if sendsDebug.MatchString(step) {
+		s.need("debug")
+	}
+}
+
+// need adds an ability to the scenario's needs and tags.
+func (s *Scenario) need(ability string) {
+	if !slices.Contains(s.Needs, ability) {
+		s.Needs, s.Tags = append(s.Needs, ability), append(s.Tags, "@needs:"+ability)
+	}
 }

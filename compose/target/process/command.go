@@ -148,14 +148,17 @@ func (c *command) expand(n *Node, options map[string]string) []string {
 	return args
 }
 
+// takesOptions reports whether the program can be given any of redis-server's options.
+func (c *command) takesOptions() bool { return c.uses["{options}"] || c.uses["{conf}"] }
+
 // choosesBus reports whether the program can be told its bus port.
 func (c *command) choosesBus() bool {
-	return c.uses["{busport}"] || c.uses["{options}"] || c.uses["{conf}"]
+	return c.uses["{busport}"] || c.takesOptions()
 }
 
 // securable returns why a program cannot be started with TLS; nil if it can.
 func (c *command) securable() error {
-	if c.uses["{options}"] || c.uses["{conf}"] || c.uses["{cert}"] {
+	if c.takesOptions() || c.uses["{cert}"] {
 		return nil
 	}
 	return &target.Unavailable{Reason: "the program is not told of any certificate: use {options} or {conf}, or " +
@@ -180,7 +183,7 @@ func (c *command) planFiles() map[string]string {
 
 // late returns those of a scenario's options that the command line cannot pass.
 func (c *command) late(options map[string]string) map[string]string {
-	if c.uses["{options}"] || c.uses["{conf}"] {
+	if c.takesOptions() {
 		return nil
 	}
 	late := maps.Clone(options)

@@ -29,6 +29,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
 )
 
@@ -36,6 +37,9 @@ import (
 type Target struct {
 	spec    string
 	command *command
+
+	asking     sync.Once
+	needsDebug bool // the program has to be told to allow DEBUG
 }
 
 // New makes the target of a command line, the part of spec after "exec:".
@@ -44,7 +48,7 @@ func New(spec, line string) (*Target, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", spec, err)
 	}
-	return &Target{spec, command}, nil
+	return &Target{spec: spec, command: command}, nil
 }
 
 // Spec implements target.Target.
@@ -102,12 +106,37 @@ func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cl
 		return nil, &target.Unavailable{Reason: "the program is not told of a port for the bus: use {busport}, " +
 			"{options} or {conf} in its command line"}
 	}
+	options := standardOptions(ctx, program)
+	t.asking.Do(func() { t.needsDebug = t.forbidsDebug(ctx, program, options) })
+	if t.needsDebug {
+		options[target.DebugOption] = "yes"
+	}
+	return t.start(ctx, program, options, topology)
+}
+
+// forbidsDebug starts a node to find out whether a program with another name than Redis's has its option for DEBUG.
+func (t *Target) forbidsDebug(ctx context.Context, program string, options map[string]string) bool {
+	if isRedis(program) || !t.command.takesOptions() {
+		return false
+	}
+	ctx = access.With(ctx, access.Access{})
+	c, err := t.start(ctx, program, options, target.Topology{Nodes: 1})
+	if err != nil {
+		return false // the caller's start fails too, and tells why
+	}
+	defer c.Close()
+	return target.ForbidsDebug(ctx, c.Nodes()[0])
+}
+
+func (t *Target) start(
+	ctx context.Context, program string, options map[string]string, topology target.Topology,
+) (target.Cluster, error) {
 	dir, err := target.ScratchDir(topology.Dir)
 	if err != nil {
 		return nil, err
 	}
 	c := &Cluster{dir: dir, host: NewHost()}
-	return c.started(ctx, t.command, program, standardOptions(ctx, program), topology)
+	return c.started(ctx, t.command, program, options, topology)
 }
 
 // StartOn starts a program that takes redis-server's arguments on another host, and closes the host with the cluster.
