@@ -40,6 +40,7 @@ func (w *World) failureStatements() []sentence {
 		{`node ` + one + ` does not answer`, w.doesNotAnswer},
 		{`node ` + one + ` refuses to start`, w.refusesToStart},
 		{`exactly one of ` + list + ` is a primary on ` + who, w.exactlyOneIsPrimary},
+		{`the one of ` + list + ` with the least id is a replica of ` + one, w.leastFollows},
 		{`the other of ` + list + ` is its replica on ` + who, w.otherIsItsReplica},
 	}
 }
@@ -90,6 +91,19 @@ func (w *World) killGreatest(names string) error {
 	}
 	greatest := slices.MaxFunc(members, func(a, b *member) int { return strings.Compare(a.id, b.id) })
 	return w.kill(greatest.name)
+}
+
+func (w *World) leastFollows(names, primary string) error {
+	members, err := w.nodes(names)
+	if err != nil {
+		return err
+	}
+	least := slices.MinFunc(members, func(a, b *member) int { return strings.Compare(a.id, b.id) })
+	v, err := w.view(least)
+	if err != nil {
+		return err
+	}
+	return w.checkEqual(least.name, v.role(least.name), "replica of "+primary)
 }
 
 // takenDown marks nodes as down and closes all connections to them.

@@ -18,6 +18,7 @@ func (w *World) modelStatements() []sentence {
 			` are answered as computed`, w.answersLikeModel},
 		{`(\d+) random requests and transactions on node ` + one + ` are answered or redirected as computed`,
 			w.redirectsLikeModel},
+		{`(\d+) random frames and orders change node ` + one + ` as computed`, w.followsBusModel},
 		{`HyperLogLogs on node ` + one + ` count the same, in whatever order elements are added and merged:`,
 			w.countsInAnyOrder},
 		{`(\d+) random searches on node ` + one + ` find exactly the places within the distance`, w.findsPlaces},

@@ -193,6 +193,19 @@ func (w *World) checkEqual(node, got, want string) error {
 	return w.check(node, got == want, got, want)
 }
 
+// soon polls, at first very often, for what a node does right after something else. The report does not list such
+// waits.
+func (w *World) soon(limit time.Duration, holds func() error) error {
+	began := time.Now()
+	for pause := 100 * time.Microsecond; ; pause = min(2*pause, pollInterval) {
+		err := holds()
+		if err == nil || time.Since(began) >= limit || !canChange(err) {
+			return err
+		}
+		time.Sleep(pause)
+	}
+}
+
 // within polls until the statement holds or the time is over. All attempts count as one check.
 func (w *World) within(timeouts int, holds func() error) error {
 	defer w.trace.polling()()

@@ -58,6 +58,16 @@ Feature: Claims
       Then within 1 node timeout every node has sent puppet X an update: node C owns slots 10923-16383 with config epoch 3
       And every node names C as the owner of slot 10923
 
+    @id:bus/claims/32 @should @needs:puppet
+    Scenario: A replica that tells of an outdated claim of its primary is sent an UPDATE
+      Given a cluster of 3 primaries
+      And a puppet X joins as a replica of node A
+      And a puppet Y joins
+      When puppet Y claims slot 0 with config epoch 99
+      And within 1 node timeout every node names Y as the owner of slot 0
+      And puppet X sends node B a ping
+      Then within 1 node timeout node B has sent puppet X an update: node Y owns slot 0 with config epoch 99
+
     @id:bus/claims/26 @must @needs:puppet
     Scenario: An UPDATE names only the slots that the owner still claims
       Given a cluster of 3 primaries

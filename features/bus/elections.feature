@@ -40,6 +40,20 @@ Feature: Elections
       Then within 5 node timeouts node A1 has sent puppet Y an auth-req
       And for 3 node timeouts nodes A1 are replicas
 
+    @id:bus/elections/10 @must @needs:puppet @needs:kill
+    Scenario: A replica with two votes of four does not take over
+      The failed primary is one of the four.
+
+      Given a puppet Z joins
+      And puppet Z claims slot 2 with config epoch 12
+      And within 1 node timeout every node names Z as the owner of slot 2
+      When puppet X votes for everybody
+      And puppet Y votes for everybody
+      And node A is killed
+      And puppet X sends node A1 a fail frame about node A
+      Then within 5 node timeouts node A1 has sent puppet Z an auth-req
+      And for 2 node timeouts nodes A1 are replicas
+
   Rule: When an election is due, a replica sends its offset to the other replicas of its primary
 
     @id:bus/elections/8 @must @needs:puppet @needs:kill
@@ -69,6 +83,17 @@ Feature: Elections
       And puppet X says that node A may be failing
       And puppet Y says that node A may be failing
       Then within 8 node timeouts node A1 gives node A1 config epoch 12
+
+    @id:bus/elections/11 @must @needs:puppet @needs:kill
+    Scenario: The new primary does not take an epoch that began during its election
+      When puppet X votes for everybody
+      And node A is killed
+      And puppet X sends node A1 a fail frame about node A
+      And within 5 node timeouts node A1 has sent puppet Y an auth-req
+      And puppet Y asks node A1 for its vote in the next epoch
+      And puppet Y answers the last request for its vote
+      Then within 1 node timeout node A1 lists A1 as a primary
+      And node A1 gives node A1 config epoch 12
 
   Rule: Votes of nodes without slots and of earlier elections do not count
 

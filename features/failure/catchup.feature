@@ -174,6 +174,16 @@ Feature: Nodes with outdated data
       And within 10 node timeouts every node reports cluster_state "ok"
       And "SET hello 1" sent to node A gives simple "OK"
 
+    @id:failure/rejoin/3 @should @needs:proxy @needs:config
+    Scenario: A replica that reaches the majority again does not wait
+      Given a cluster of 3 primaries with 1 replica each
+      When node A1 is cut off from the others
+      Then within 5 node timeouts node A1 reports cluster_state "fail"
+      When "cluster-node-timeout" is set to "5000" on node A1
+      And the network is whole again
+      And within 10 node timeouts node A1 lists nodes A, B, C as connected
+      Then within 1 node timeout node A1 reports cluster_state "ok"
+
     @id:failure/rejoin/2 @must @needs:kill @needs:restart
     Scenario: A restarted primary answers CLUSTERDOWN before it serves keys again
       Given a cluster of 3 primaries

@@ -70,6 +70,7 @@ Feature: Replica migration
       When nodes A1, A2 are killed together
       Then within 20 node timeouts "CLUSTER REPLICAS <A.id>" sent to node A gives array of 3
       And for 2 node timeouts "CLUSTER REPLICAS <A.id>" sent to node A gives array of 3
+      And the one of B1, B2 with the least id is a replica of A
       # Redis 7.0 saves the new primary of a replica only with the next change.
       And "CLUSTER SAVECONFIG" sent to node B1 gives simple "OK"
       And "CLUSTER SAVECONFIG" sent to node B2 gives simple "OK"
@@ -137,6 +138,14 @@ Feature: Replica migration
       And nodes A1, A2 are killed together
       Then within 5 node timeouts nodes A, B mark nodes A1, A2 as "fail"
       And for 8 node timeouts "CLUSTER REPLICAS <A.id>" sent to node A gives array of 2
+
+    @id:failure/orphans/13 @must @slow @needs:kill @needs:config
+    Scenario: With cluster-migration-barrier 0, the only replica of a primary does not move
+      Given a cluster of 2 primaries with 1 replica each where "cluster-migration-barrier" is "0"
+      And every replica is in sync
+      When node B1 is killed
+      And within 5 node timeouts node A1 marks node B1 as "fail"
+      Then for 7 node timeouts node A1 lists A1 as a replica of A
 
     @id:failure/orphans/4 @must @slow @needs:kill @needs:config @cmd:cluster-replicate
     Scenario: No replica moves to a primary that has failed, has no slots or never had a replica

@@ -46,6 +46,21 @@ Feature: Open slots
         | PEXPIRE {hello}1 1     | integer 1                |
       Then within 2 node timeouts "GET {hello}1" sent to node A gives error "ASK 866 <B.addr>"
 
+    @id:migration/ask/9 @should @cmd:info
+    Scenario: Looking for the keys of an open slot does not count as a hit or a miss
+      Given a cluster of 2 primaries
+      And key "hello" holds "x"
+      And slot 866 is migrating from node A to node B
+      And INFO stats on node A is noted
+      When a client sends to node A:
+        | command      | reply                    |
+        | GET hello    | bulk "x"                 |
+        | GET {hello}2 | error "ASK 866 <B.addr>" |
+      Then INFO stats on node A has risen by:
+        | field           | value |
+        | keyspace_hits   | 1     |
+        | keyspace_misses | 0     |
+
     @id:migration/ask/3 @must
     Scenario: A node that is neither source nor target answers MOVED with the address of the source
       When a client sends to node C:

@@ -10,9 +10,9 @@ Feature: Blocked clients
     Scenario: A blocked client gets MOVED when the slot gets another owner
       Given a cluster of 3 primaries
       When a client sends "BLPOP hello 0" to node A and waits
+      And slot 866 is migrating from node A to node B
       Then for 1 node timeout there is no answer yet
-      When slot 866 is migrating from node A to node B
-      And slot 866 is assigned to node B on every node
+      When slot 866 is assigned to node B on every node
       Then within 3 node timeouts the answer is error "MOVED 866 <B.addr>"
       And for 1 node timeout no other answer follows
 

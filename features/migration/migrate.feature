@@ -193,6 +193,16 @@ Feature: MIGRATE
         | DEBUG SET-ACTIVE-EXPIRE 1                                  | simple "OK" |
       Then the key count of node B is 1
 
+    @id:migration/migrate/21 @must @cmd:migrate
+    Scenario: MIGRATE of a key that has expired replies NOKEY
+      When a client sends to node A:
+        | command                              | reply          |
+        | DEBUG SET-ACTIVE-EXPIRE 0            | simple "OK"    |
+        | SET hello x PX 1                     | simple "OK"    |
+        | DEBUG SLEEP 0.02                     | simple "OK"    |
+        | MIGRATE <B.ip> <B.port> hello 0 5000 | simple "NOKEY" |
+        | DEBUG SET-ACTIVE-EXPIRE 1            | simple "OK"    |
+
     @id:migration/migrate/7 @must @cmd:migrate
     Scenario: MIGRATE replaces an existing key at the target only with REPLACE
       Given key "hello" holds "world"
@@ -239,6 +249,7 @@ Feature: MIGRATE
       And slot 866 is migrating from node A to node B
       When a client sends to node A:
         | command                                              | reply                                                                  |
+        | MIGRATE <B.ip> <B.port> hello 1 5000                 | an error that begins with "ERR Target instance replied with error: ERR" |
         | MIGRATE <B.ip> <B.port> hello 1 5000                 | an error that begins with "ERR Target instance replied with error: ERR" |
         | GET hello                                            | bulk "world"                                                           |
         | MIGRATE <B.ip> <B.port> hello 0 5000 REPLACE AUTH no | an error that begins with "ERR Target instance replied with error: "   |

@@ -56,6 +56,7 @@ Feature: Passwords and users
         | GET hello                                                       | bulk "world"                                                                       |
         | MIGRATE <B.ip> <B.port> {hello}2 0 5000 COPY AUTH <B.password>  | simple "OK"                                                                        |
         | MIGRATE <B.ip> <B.port> {hello}2 0 5000 AUTH <B.password>       | an error that begins with "ERR Target instance replied with error: BUSYKEY"        |
+        | MIGRATE <B.ip> <B.port> {hello}2 0 5000 COPY REPLACE AUTH wrong | an error that begins with "ERR Target instance replied with error: WRONGPASS" |
         | GET {hello}2                                                    | bulk "x"                                                                           |
         | MIGRATE <B.ip> <B.port> hello 0 5000 AUTH2 default <B.password> | simple "OK"                                                                        |
         | GET hello                                                       | error "ASK 866 <B.addr>"                                                           |

@@ -104,6 +104,12 @@ Feature: Joining nodes
       Then within 5 node timeouts every node lists only nodes A, B
       And within 5 node timeouts every node lists nodes A, B as connected
 
+    @id:setup/meet/15 @should @needs:config @cmd:cluster-meet
+    Scenario: A handshake ends as soon as it has reached a known node
+      Given a cluster of 2 primaries where "cluster-node-timeout" is "600000"
+      When node A meets node B
+      Then within 3 node timeouts node A lists only nodes A, B
+
     @id:setup/meet/6 @must @cmd:cluster-meet
     Scenario: CLUSTER MEET with the node's own address adds no node
       Given 1 node that does not know any other

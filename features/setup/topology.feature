@@ -377,6 +377,7 @@ Feature: Cluster information
       And within 5 node timeouts nodes A, B, C mark node C1 as "fail"
       Then CLUSTER SLOTS on node A names C alone for slot 12182
       And CLUSTER SLOTS on node C names C alone for slot 12182
+      And "CLUSTER REPLICAS <C.id>" sent to node A gives array of 1
 
     @id:setup/info/2 @must @cmd:cluster-info
     Scenario: Primaries without slots do not count in cluster_size

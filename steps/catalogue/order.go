@@ -42,6 +42,9 @@ var waitingTime = regexp.MustCompile(`\b(for|within) (\d+) node timeouts?`)
 // waiting estimates how long a scenario waits, in tenths of a node timeout. Steps with "for" always wait for all of it,
 // steps with "within" rarely.
 func (s *Scenario) waiting() (tenths int) {
+	if slices.Contains(s.Tags, "@slow") {
+		tenths = 50
+	}
 	for _, step := range s.Steps {
 		for _, m := range waitingTime.FindAllStringSubmatch(step, -1) {
 			n := count(m[2])

@@ -1,0 +1,393 @@
+package steps
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/clusterspec/clusterspec/compose/puppet"
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/compose/wire/bus"
+)
+
+// The step that compares a node with busModel.
+
+const (
+	roundEvents   = 200       // then new puppets replace those that have failed or had their vote
+	endlessMillis = "6000000" // node timeout during a round
+	toldEvents    = 6         // how many of the last events a failure names
+
+	// A new node was in a minority. With a long node timeout, it takes this long after that to leave the state fail.
+	rejoinDelay = 5 * time.Second
+)
+
+// modelKeys has a key for each of modelSlots.
+var modelKeys = sync.OnceValue(func() (keys [len(modelSlots)]string) {
+	for i, slot := range modelSlots {
+		keys[i] = keyOfSlot(slot)
+	}
+	return keys
+})
+
+// busTrial runs events on a node and on the model.
+type busTrial struct {
+	w       *World
+	node    *member
+	chance  *rand.Rand
+	model   busModel
+	puppets [modelNodes]*puppet.Puppet
+	hearing *wire.Conn // subscribes to the channel of marks
+	began   time.Time
+	events  []string
+}
+
+// markChannel has the messages that mark a place in a link: what was sent before has arrived when they have. Its slot
+// changes hands, which must not matter.
+func markChannel() string { return modelKeys()[0] }
+
+func (w *World) followsBusModel(count int, name string) (err error) {
+	t := &busTrial{w: w, chance: w.chance(), began: time.Now()}
+	if t.node, err = w.node(name); err != nil {
+		return err
+	}
+	if len(w.cluster.members) != 1 {
+		return nonsense("this step needs a cluster of 1 primary")
+	}
+	if err := t.begin(); err != nil {
+		return err
+	}
+	defer t.hearing.Close()
+	for round := 1; len(t.events) < count; round++ {
+		if err := t.beginRound(round); err != nil {
+			return err
+		}
+		for range min(roundEvents, count-len(t.events)) {
+			if err := t.try(t.model.next(t.chance)); err != nil {
+				return t.explain(err)
+			}
+		}
+		if err := t.endRound(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// explain adds the last events to a failure.
+func (t *busTrial) explain(err error) error {
+	if wrong := (*failure)(nil); errors.As(err, &wrong) {
+		wrong.Got += fmt.Sprintf(", at event %d of --seed %d, after: %s", len(t.events), t.w.seed,
+			strings.Join(t.events[max(0, len(t.events)-toldEvents):], "; "))
+	}
+	return err
+}
+
+// begin reads the node's epochs and options into the model, and subscribes to the marks.
+func (t *busTrial) begin() error {
+	w, m := t.w, &t.model
+	info, err := t.node.info(w.ctx, "CLUSTER", "INFO")
+	if err != nil {
+		return w.silence(t.node, err)
+	}
+	options, err := t.node.ask(w.ctx, "CONFIG", "GET", "cluster-*")
+	if err != nil {
+		return w.silence(t.node, err)
+	}
+	coverage, _ := options.Get("cluster-require-full-coverage")
+	reads, _ := options.Get("cluster-allow-reads-when-down")
+	m.partialCoverage, m.readsWhenDown = coverage.Text == "no", reads.Text == "yes"
+	m.current = uint64(number(info["cluster_current_epoch"]))
+	m.nodes[theNode] = modelNode{name: t.node.name, id: t.node.id, port: number(t.node.port()), known: true,
+		epoch: uint64(number(info["cluster_my_epoch"]))}
+	ctx, cancel := w.limited()
+	defer cancel()
+	if t.hearing, err = wire.Dial(ctx, t.node.Addr()); err != nil {
+		return w.silence(t.node, err)
+	}
+	if _, err = t.hearing.Do(ctx, "SUBSCRIBE", markChannel()); err != nil {
+		t.hearing.Close()
+	}
+	return w.silence(t.node, err)
+}
+
+// beginRound lets new puppets join, waits until the node suspects two of them, and stops the time.
+func (t *busTrial) beginRound(round int) error {
+	w, m := t.w, &t.model
+	m.deal(round)
+	for n := firstPeer; n < modelNodes; n++ {
+		if err := w.newPuppet(m.nodes[n].name, m.nodes[n].id); err != nil {
+			return err
+		}
+		p := w.bus.puppets[m.nodes[n].name]
+		t.puppets[n], m.nodes[n].port = p, p.Port()
+		p.Say(func(f *bus.Frame) { m.write(m.headerOf(n), f) })
+		if err := w.toBus(p, t.node, bus.Meet, nil); err != nil {
+			return err
+		}
+	}
+	healthy := *m
+	for n := range healthy.nodes {
+		healthy.nodes[n].suspected = false
+	}
+	if err := w.within(joinTimeouts, func() error { return t.knows(&healthy) }); err != nil {
+		return err
+	}
+	for n := firstPeer; n < modelNodes; n++ {
+		t.puppets[n].Silence(m.nodes[n].suspected)
+	}
+	if err := w.within(joinTimeouts, func() error { return t.knows(m) }); err != nil {
+		return err
+	}
+	if err := t.demand([][]string{{"CONFIG", "SET", target.NodeTimeoutOption, endlessMillis}}); err != nil {
+		return err
+	}
+	for _, p := range t.puppets[firstPeer:] {
+		p.Silence(true) // a PONG would repeat a claim at a moment that the model does not know
+	}
+	return w.within(joinTimeouts, func() error {
+		_, err := t.framesUpToMark(fmt.Sprint("round ", round))
+		return err
+	})
+}
+
+// deal makes up the puppets of a round: four primaries with two slots each, three replicas and a spare primary.
+func (m *busModel) deal(round int) {
+	for n := firstPeer; n < modelNodes; n++ {
+		digit := [...]string{"0", "f"}[n%2] // the id is less or greater than the node's
+		m.nodes[n] = modelNode{name: fmt.Sprintf("P%d%d", round, n), known: true,
+			id: strings.Repeat(digit, 30) + fmt.Sprintf("%09d%d", round, n)}
+	}
+	for i := range m.slots {
+		m.slots[i] = modelSlot{owner: theNode + i%5}
+	}
+	for n := firstPeer; n < firstPeer+4; n++ {
+		m.current++
+		m.nodes[n].epoch = m.current
+	}
+	m.nodes[6].primary, m.nodes[7].primary, m.nodes[8].primary = 2, 5, 5
+	m.nodes[5].suspected, m.nodes[6].suspected = true, true
+}
+
+// endRound gives the node all slots back, lets it forget the puppets, and lets the time go on.
+func (t *busTrial) endRound() error {
+	m := &t.model
+	requests := [][]string{{"FLUSHALL"}}
+	for _, failing := range []bool{true, false} { // so that the node stays in the majority
+		for _, n := range m.nodes[firstPeer:] {
+			if n.known && (n.failed || n.suspected) == failing {
+				requests = append(requests, []string{"CLUSTER", "FORGET", n.id})
+			}
+		}
+	}
+	for i, s := range m.slots {
+		if s.owner != theNode {
+			requests = append(requests, []string{"CLUSTER", "ADDSLOTS", itoa(modelSlots[i])})
+		}
+	}
+	timeout := nodeOptions(t.w.nodeTimeout)[target.NodeTimeoutOption]
+	return t.demand(append(requests, []string{"CONFIG", "SET", target.NodeTimeoutOption, timeout}))
+}
+
+func (t *busTrial) demand(requests [][]string) error {
+	for _, request := range requests {
+		if err := t.node.demand(t.w.ctx, request...); err != nil {
+			return t.w.silence(t.node, err)
+		}
+	}
+	return nil
+}
+
+// try carries out an event, and checks what the node sends, knows and answers afterwards.
+func (t *busTrial) try(e *modelEvent) error {
+	t.events = append(t.events, e.text)
+	if err := t.carryOut(e); err != nil {
+		return err
+	}
+	if err := t.demand(e.then); err != nil {
+		return err
+	}
+	w, m := t.w, &t.model
+	if err := w.soon(w.nodeTimeout, func() error { return t.knows(m) }); err != nil {
+		return err
+	}
+	if err := w.soon(w.nodeTimeout+max(0, rejoinDelay-time.Since(t.began)), t.answers); err != nil {
+		return err
+	}
+	var sent [modelNodes][]string
+	err := w.soon(w.nodeTimeout, func() (err error) {
+		sent, err = t.framesUpToMark(itoa(len(t.events)))
+		return err
+	})
+	for n := firstPeer; n < modelNodes && err == nil; n++ {
+		want := e.toAll
+		if n == e.from {
+			want = slices.Concat(e.toSender, e.toAll)
+		}
+		// Redis corrects the PING of a replica, and Valkey a request for votes.
+		if n == e.from && (e.kind == bus.VoteRequest || !m.isPrimary(n)) {
+			sent[n] = slices.DeleteFunc(sent[n], func(s string) bool { return strings.HasPrefix(s, "update") })
+		}
+		if t.puppets[n].Log.Clear(); m.nodes[n].known {
+			to := "frames to " + m.nodes[n].name + ": "
+			err = w.checkEqual(t.node.name, fmt.Sprint(to, sent[n]), fmt.Sprint(to, want))
+		}
+	}
+	return err
+}
+
+// carryOut returns when the node has handled an event.
+func (t *busTrial) carryOut(e *modelEvent) error {
+	w := t.w
+	if e.from == nobody {
+		reply, err := w.client("first").do(t.node, e.request...)
+		if err != nil {
+			return err
+		}
+		return w.checkEqual(t.node.name, replyText(reply, false), e.reply)
+	}
+	p, mark := t.puppets[e.from], "from a puppet"
+	if err := w.toBus(p, t.node, e.kind, e.frame); err != nil {
+		return err
+	}
+	err := w.toBus(p, t.node, bus.Publish, func(f *bus.Frame) {
+		t.model.write(header{primary: t.model.nodes[e.from].primary}, f)
+		f.Channel, f.Payload = markChannel(), []byte(mark)
+	})
+	ctx, cancel := w.limited()
+	defer cancel()
+	for err == nil {
+		var message wireValue
+		if message, err = t.hearing.Receive(ctx); err != nil {
+			return w.check(t.node.name, false, err.Error(), "the message that a puppet has published")
+		}
+		if len(message.Items) == 3 && message.Items[2].Text == mark {
+			break
+		}
+	}
+	return err
+}
+
+// knows compares CLUSTER NODES with a model.
+func (t *busTrial) knows(m *busModel) error {
+	v, err := t.w.view(t.node)
+	if err != nil {
+		return err
+	}
+	var got, want []string
+	for _, l := range v.lines {
+		got = append(got, t.lineText(l))
+	}
+	for n, node := range m.nodes {
+		if node.known {
+			want = append(want, t.lineText(m.line(n)))
+		}
+	}
+	slices.Sort(got)
+	slices.Sort(want)
+	return t.w.checkEqual(t.node.name, linesNotIn(got, want), linesNotIn(want, got))
+}
+
+// linesNotIn shows only those lines that differ.
+func linesNotIn(lines, others []string) string {
+	own := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(others, line) })
+	return "[" + strings.Join(own, "; ") + "]"
+}
+
+// lineText describes what the model knows of a line of CLUSTER NODES.
+func (t *busTrial) lineText(l wire.NodeLine) string {
+	c := t.w.cluster
+	flags := slices.DeleteFunc(slices.Clone(l.Flags), func(f string) bool { return f == "myself" || f == "nofailover" })
+	text := fmt.Sprintf("%s at port %d is %v with slots %v", c.nameOf(l.ID), l.Port, flags, slotSetOf(l.Slots).ranges())
+	if l.PrimaryID != "" {
+		return text + " of " + c.nameOf(l.PrimaryID)
+	}
+	open := (&view{c: c, lines: []wire.NodeLine{l}}).openSlots()
+	slices.Sort(open)
+	return fmt.Sprintf("%s %v and config epoch %d", text, open, l.ConfigEpoch)
+}
+
+// answers compares what clients get with the model.
+func (t *busTrial) answers() error {
+	m := &t.model
+	requests, want := [][]string{{"CLUSTER", "INFO"}}, []string{t.infoText(m.info())}
+	for i, s := range m.slots {
+		requests = append(requests, []string{"GET", modelKeys()[i]},
+			[]string{"CLUSTER", "COUNTKEYSINSLOT", itoa(modelSlots[i])})
+		want = append(want, m.read(i), map[bool]string{false: "0", true: "1"}[s.hasKey])
+	}
+	for _, n := range m.nodes[firstPeer:] {
+		if n.known && !n.failed {
+			requests = append(requests, []string{"CLUSTER", "COUNT-FAILURE-REPORTS", n.id})
+			want = append(want, itoa(n.reportCount()))
+		}
+	}
+	replies, err := t.w.client("first").pipeline(t.node, requests...)
+	if err != nil {
+		return err
+	}
+	replies[0].Text = t.infoText(wire.ParseInfo(replies[0].Text))
+	for i, reply := range replies {
+		if err := t.w.checkEqual(t.node.name, reply.Text, want[i]); err != nil {
+			return inRow(requests[i], err)
+		}
+	}
+	return nil
+}
+
+func (*busTrial) infoText(info map[string]string) string {
+	return fmt.Sprintf("cluster_state:%s cluster_size:%s cluster_current_epoch:%s", info["cluster_state"],
+		info["cluster_size"], info["cluster_current_epoch"])
+}
+
+func (m *busModel) info() map[string]string {
+	size, _ := m.voters()
+	return map[string]string{"cluster_state": map[bool]string{false: "fail", true: "ok"}[m.isUp()],
+		"cluster_size": itoa(size), "cluster_current_epoch": fmt.Sprint(m.current)}
+}
+
+// framesUpToMark lets the node publish a mark, and returns the frames that each puppet got before it, without pings and
+// pongs. It checks the header of the mark's frame.
+func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err error) {
+	m := &t.model
+	if _, err := t.node.ask(t.w.ctx, "PUBLISH", markChannel(), mark); err != nil {
+		return sent, t.w.silence(t.node, err)
+	}
+	want := fmt.Sprintf("a message %s, down: %t", m.describe(m.headerOf(theNode)), !m.isUp())
+	for n := firstPeer; n < modelNodes; n++ {
+		if !m.nodes[n].known {
+			continue
+		}
+		got := "none"
+		for _, seen := range t.puppets[n].Log.All() {
+			switch f := seen.Frame; f.Type {
+			case bus.Ping, bus.Pong, bus.Meet:
+			case bus.Publish:
+				if string(f.Payload) == mark {
+					h := header{epoch: f.ConfigEpoch, current: f.CurrentEpoch, slots: slotSetOf(f.Slots)}
+					got = fmt.Sprintf("a message %s, down: %t", m.describe(h), f.Down)
+				}
+			default:
+				sent[n] = append(sent[n], t.frameText(f))
+			}
+		}
+		if err := t.w.checkEqual(t.node.name, m.nodes[n].name+" gets "+got, m.nodes[n].name+" gets "+want); err != nil {
+			return sent, err
+		}
+	}
+	return sent, nil
+}
+
+func (t *busTrial) frameText(f *bus.Frame) string {
+	switch f.Type {
+	case bus.Update:
+		return updateText(t.w.cluster.nameOf(f.About), slotSetOf(f.Claim.Slots), f.Claim.ConfigEpoch)
+	case bus.Fail:
+		return "fail: " + t.w.cluster.nameOf(f.About)
+	}
+	return fmt.Sprintf("%s in epoch %d", f.Type, f.CurrentEpoch)
+}
