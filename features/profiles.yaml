@@ -441,6 +441,11 @@
       because: SETSLOT is replicated since 8.0, so a node with an open slot that returns as a replica keeps it open until its primary closes it, and check reports it
       source: https://github.com/valkey-io/valkey/pull/445
       otherwise: true
+    - &uncorrected
+      ids: [bus/claims/32]
+      because: Since 8.0 only the claims of primaries are compared with what a node knows
+      source: https://github.com/valkey-io/valkey/pull/754
+      otherwise: true
     - &claimed
       ids: [bus/claims/16]
       because: Since 8.0 a node accepts a claim with a greater epoch even to a slot that it is importing
@@ -468,6 +473,7 @@
     - *halfway
     - *slotless
     - *setslot
+    - *uncorrected
     - *claimed
     - ids: [bus/votes/5, partition/frames/17]
       because: Since 8.1 a primary may vote for another replica of the same primary at once, if it is in a new epoch

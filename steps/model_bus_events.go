@@ -31,7 +31,7 @@ var eventMakers = []func(*busModel, *rand.Rand) *modelEvent{
 	(*busModel).drawClaim, (*busModel).drawClaim, (*busModel).drawRole, (*busModel).drawUpdate,
 	(*busModel).drawGossip, (*busModel).drawGossip, (*busModel).drawVoteRequest, (*busModel).drawVoteRequest,
 	(*busModel).drawFailure, (*busModel).drawOpening, (*busModel).drawAssignment, (*busModel).drawKey,
-	(*busModel).drawBump,
+	(*busModel).drawKey, (*busModel).drawAssignment, (*busModel).drawOpening, (*busModel).drawBump,
 }
 
 // next draws an event and applies it.
@@ -258,9 +258,12 @@ func (m *busModel) order(reply string, n int, words ...string) *modelEvent {
 func (m *busModel) drawOpening(r *rand.Rand) *modelEvent {
 	i, other := r.IntN(len(m.slots)), m.drawPeer(r)
 	s, reply := &m.slots[i], replyOK
-	action := [...]string{"MIGRATING", "IMPORTING", "STABLE"}[r.IntN(3)]
+	action := "IMPORTING"
+	if mistaken := r.IntN(5) == 0; (s.owner == theNode) != mistaken {
+		action = "MIGRATING"
+	}
 	switch {
-	case action == "STABLE" || s.isOpen():
+	case s.isOpen():
 		action, other, s.migratingTo, s.importingFrom = "STABLE", nobody, nobody, nobody
 	case (action == "MIGRATING") != (s.owner == theNode) || !m.isPrimary(other):
 		reply = replyError
@@ -305,9 +308,11 @@ func (m *busModel) drawKey(r *rand.Rand) *modelEvent {
 	i := r.IntN(len(m.slots))
 	s, key := &m.slots[i], modelKeys()[i]
 	switch {
+	case s.owner != theNode && r.IntN(4) > 0:
+		return nil
 	case s.owner != theNode || !m.isUp() || !s.hasKey && s.isOpen():
 		return m.order(replyError, nobody, "SET", key, "x")
-	case s.hasKey && r.IntN(2) == 0:
+	case s.hasKey && r.IntN(4) == 0:
 		s.hasKey = false
 		return m.order("1", nobody, "DEL", key)
 	}

@@ -55,8 +55,8 @@ Feature: Passwords and users
         | MIGRATE <B.ip> <B.port> hello 0 5000 AUTH2 nobody x             | an error that begins with "ERR Target instance replied with error: WRONGPASS" |
         | GET hello                                                       | bulk "world"                                                                       |
         | MIGRATE <B.ip> <B.port> {hello}2 0 5000 COPY AUTH <B.password>  | simple "OK"                                                                        |
-        | MIGRATE <B.ip> <B.port> {hello}2 0 5000 AUTH <B.password>       | an error that begins with "ERR Target instance replied with error: BUSYKEY"        |
         | MIGRATE <B.ip> <B.port> {hello}2 0 5000 COPY REPLACE AUTH wrong | an error that begins with "ERR Target instance replied with error: WRONGPASS" |
+        | MIGRATE <B.ip> <B.port> {hello}2 0 5000 AUTH <B.password>       | an error that begins with "ERR Target instance replied with error: BUSYKEY"        |
         | GET {hello}2                                                    | bulk "x"                                                                           |
         | MIGRATE <B.ip> <B.port> hello 0 5000 AUTH2 default <B.password> | simple "OK"                                                                        |
         | GET hello                                                       | error "ASK 866 <B.addr>"                                                           |
