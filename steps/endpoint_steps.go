@@ -72,10 +72,11 @@ func (w *World) givesNoField(where, subject, name, field string) error {
 
 // eachReport calls judge with what every node of a subject reports about a node. A missing node is a failed check.
 func (w *World) eachReport(where, subject, name string, judge func(*member, map[string]wireValue) error) error {
-	about, err := w.node(name)
+	id, err := w.idOnBus(name)
 	if err != nil {
 		return err
 	}
+	about := &member{name: name, id: id} // it may be a puppet
 	return w.each(subject, func(m *member) error {
 		fields, err := reportedBy[where](w, m, about)
 		if err != nil {

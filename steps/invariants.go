@@ -275,9 +275,10 @@ func (v *view) findsOthersAfterRestart(onDisk *view) error {
 	return nil
 }
 
-// persistentState returns the part of a view that must survive a restart: nodes, roles, slots and epochs. Three things
-// need not be on disk yet: nodes in handshake; nodes without slots that are known from gossip only, which are saved
-// with the next change; and the new primary of a replica that has migrated by itself (clusterHandleSlaveMigration).
+// persistentState returns the part of a view that must survive a restart: nodes, roles, failures, slots and epochs.
+// Three things need not be on disk yet: nodes in handshake; nodes without slots that are known from gossip only, which
+// are saved with the next change; and the new primary of a replica that has migrated by itself
+// (clusterHandleSlaveMigration).
 func (v *view) persistentState(onDisk *view) []string {
 	var lines []string
 	for _, l := range v.lines {
@@ -293,6 +294,9 @@ func (v *view) persistentState(onDisk *view) []string {
 			role = "replica"
 		}
 		line := fmt.Sprintf("%s is a %s with slots %s", name, role, v.slotsOf(name))
+		if l.HasFlag("fail") {
+			line = "failed " + line
+		}
 		if l.HasFlag("master") {
 			line += fmt.Sprintf(" and config epoch %d", l.ConfigEpoch)
 		}

@@ -236,7 +236,7 @@ func (m *busModel) bump() bool {
 }
 
 // read returns the reply to GET for the key of a slot.
-func (m *busModel) read(i int) string {
+func (m *busModel) read(i int, asking bool) string {
 	redirect := func(word string, to int) string {
 		return fmt.Sprintf("%s %d 127.0.0.1:%d", word, modelSlots[i], m.nodes[to].port)
 	}
@@ -245,7 +245,7 @@ func (m *busModel) read(i int) string {
 		return "CLUSTERDOWN Hash slot not served"
 	case !m.isUp() && !m.readsWhenDown:
 		return "CLUSTERDOWN The cluster is down"
-	case s.owner != theNode:
+	case s.owner != theNode && !(asking && s.importingFrom != nobody):
 		return redirect("MOVED", s.owner)
 	case s.hasKey:
 		return "x"

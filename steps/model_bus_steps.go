@@ -272,7 +272,7 @@ func (t *busTrial) carryOut(e *modelEvent) error {
 	return err
 }
 
-// knows compares CLUSTER NODES with a model.
+// knows compares CLUSTER NODES and nodes.conf with a model.
 func (t *busTrial) knows(m *busModel) error {
 	v, err := t.w.view(t.node)
 	if err != nil {
@@ -289,7 +289,13 @@ func (t *busTrial) knows(m *busModel) error {
 	}
 	slices.Sort(got)
 	slices.Sort(want)
-	return t.w.checkEqual(t.node.name, linesNotIn(got, want), linesNotIn(want, got))
+	if err := t.w.checkEqual(t.node.name, linesNotIn(got, want), linesNotIn(want, got)); err != nil {
+		return err
+	}
+	if err := v.matchesNodesConf(); err != nil {
+		return t.w.check(t.node.name, false, err.Error(), "the same in nodes.conf")
+	}
+	return nil
 }
 
 // linesNotIn shows only those lines that differ.
@@ -316,9 +322,10 @@ func (t *busTrial) answers() error {
 	m := &t.model
 	requests, want := [][]string{{"CLUSTER", "INFO"}}, []string{t.infoText(m.info())}
 	for i, s := range m.slots {
-		requests = append(requests, []string{"GET", modelKeys()[i]},
+		get := []string{"GET", modelKeys()[i]}
+		requests = append(requests, []string{"ASKING"}, get, get,
 			[]string{"CLUSTER", "COUNTKEYSINSLOT", itoa(modelSlots[i])})
-		want = append(want, m.read(i), map[bool]string{false: "0", true: "1"}[s.hasKey])
+		want = append(want, replyOK, m.read(i, true), m.read(i, false), map[bool]string{false: "0", true: "1"}[s.hasKey])
 	}
 	for _, n := range m.nodes[firstPeer:] {
 		if n.known && !n.failed {
@@ -350,8 +357,8 @@ func (m *busModel) info() map[string]string {
 		"cluster_size": itoa(size), "cluster_current_epoch": fmt.Sprint(m.current)}
 }
 
-// framesUpToMark lets the node publish a mark, and returns the frames that each puppet got before it, without pings and
-// pongs. It checks the header of the mark's frame.
+// framesUpToMark lets the node publish a mark, and returns the frames that each puppet got before it, without correct
+// pings and pongs. It checks the header of the mark's frame.
 func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err error) {
 	m := &t.model
 	if _, err := t.node.ask(t.w.ctx, "PUBLISH", markChannel(), mark); err != nil {
@@ -366,6 +373,7 @@ func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err e
 		for _, seen := range t.puppets[n].Log.All() {
 			switch f := seen.Frame; f.Type {
 			case bus.Ping, bus.Pong, bus.Meet:
+				sent[n] = append(sent[n], t.wrongGossip(f)...)
 			case bus.Publish:
 				if string(f.Payload) == mark {
 					h := header{epoch: f.ConfigEpoch, current: f.CurrentEpoch, slots: slotSetOf(f.Slots)}
@@ -380,6 +388,18 @@ func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err e
 		}
 	}
 	return sent, nil
+}
+
+// wrongGossip describes the entries that are not about a puppet of this round, at its port, with a time in seconds.
+func (t *busTrial) wrongGossip(f *bus.Frame) (wrong []string) {
+	for _, g := range f.Gossip {
+		isAbout := func(n modelNode) bool { return n.id == g.ID && n.port == int(g.Port) && n.port == int(g.BusPort) }
+		age := time.Since(time.Unix(int64(g.PongReceived), 0))
+		if !slices.ContainsFunc(t.model.nodes[firstPeer:], isAbout) || g.PongReceived != 0 && age.Abs() > time.Hour {
+			wrong = append(wrong, fmt.Sprintf("gossip %+v", g))
+		}
+	}
+	return wrong
 }
 
 func (t *busTrial) frameText(f *bus.Frame) string {

@@ -334,6 +334,14 @@ Feature: Claims
       And every node gives puppet X config epoch 3
       And every node names C as the owner of slot 10923
 
+    @id:bus/claims/33 @must @cmd:cluster-meet
+    Scenario: Two primaries without slots get different config epochs when they meet
+      Given 2 nodes that do not know each other
+      When node A meets node B
+      Then within 5 node timeouts CLUSTER INFO on every node says:
+        | field                 | value |
+        | cluster_current_epoch | 1     |
+
   Rule: A node that loses a slot to a claim deletes its keys in that slot
 
     @id:bus/dirty/1 @must @needs:puppet
@@ -355,6 +363,16 @@ Feature: Claims
       And a puppet X joins
       When puppet X claims slots 0-99 with config epoch 99
       Then within 2 node timeouts the key count of node A is 1
+
+    @id:bus/dirty/7 @must @cmd:cluster-setslot
+    Scenario: A primary that loses a migrating slot to a claim deletes the keys that it still has
+      Given a cluster of 2 primaries
+      And key "hello" holds "x"
+      And slot 866 is migrating from node A to node B
+      When a client sends "CLUSTER SETSLOT 866 NODE <B.id>" to node B
+      Then within 3 node timeouts node A names B as the owner of slot 866
+      And within 1 node timeout the key count of node A is 0
+      And "GET hello" sent to node A gives error "MOVED 866 <B.addr>"
 
     @id:bus/dirty/3 @must @needs:puppet @cmd:client-pause
     Scenario: A primary that loses a slot to a claim while writes are paused deletes its keys too

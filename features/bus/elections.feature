@@ -73,6 +73,15 @@ Feature: Elections
       Then within 3 node timeouts node A1 marks node A as "fail?"
       And for 2 node timeouts node A1 has sent puppet X no auth-req
 
+    @id:bus/elections/12 @must @slow @needs:puppet @needs:kill @needs:config
+    Scenario: Failed attempts to reach its primary do not make the data of a replica count as new
+      Given "cluster-replica-validity-factor" is set to "1" on node A1
+      And "repl-ping-replica-period" is set to "1" on node A1
+      When node A is killed
+      And for 4 node timeouts nodes A1 are replicas
+      And puppet X sends node A1 a fail frame about node A
+      Then for 2 node timeouts node A1 has sent puppet X no auth-req
+
   Rule: The config epoch of the winner is the epoch of its election, which is greater than all previous ones
 
     @id:bus/elections/4 @must @needs:puppet @needs:kill
@@ -117,6 +126,16 @@ Feature: Elections
       And puppet Y says that node A may be failing
       Then within 5 node timeouts node A1 has sent puppet X an auth-req
       And for 3 node timeouts nodes A1 are replicas
+
+    @id:bus/elections/13 @must @needs:puppet @cmd:cluster-failover @cmd:cluster-replicate
+    Scenario: Votes for a manual failover do not count once the replica has another primary
+      When a client sends "CLUSTER FAILOVER FORCE" to node A1
+      And within 1 node timeout node A1 has sent puppet X an auth-req
+      And within 1 node timeout node A1 has sent puppet Y an auth-req
+      And a client sends "CLUSTER REPLICATE <X.id>" to node A1
+      And puppet X answers the last request for its vote
+      And puppet Y answers the last request for its vote
+      Then for 1 node timeout node A1 lists A1 as a replica of X
 
     @id:bus/elections/7 @must @slow @needs:puppet @needs:kill
     Scenario: Votes of the same primary in several elections do not add up

@@ -38,6 +38,14 @@ Feature: Joining on the bus
       Then within 1 node timeout every node has sent puppet Y a ping
       And within 3 node timeouts every node lists node Y as connected
 
+    @id:bus/joining/20 @must @needs:puppet
+    Scenario: A new node is added although the gossip about it says that it has failed
+      Given a cluster of 2 primaries
+      And a puppet X joins
+      And a puppet Y that nobody has met
+      When puppet X says that puppet Y has failed
+      Then within 5 node timeouts every node lists node Y as connected
+
     @id:bus/joining/4 @must @needs:puppet
     Scenario: A new node in the gossip of an unknown node is not added
       Given a cluster of 3 primaries

@@ -455,6 +455,15 @@ Feature: Failover
       When "cluster-replica-no-failover" is set to "yes" on node C1
       Then within 3 node timeouts every node flags node C1 as "nofailover"
 
+    @id:failure/votes/7 @must @needs:config @needs:restart
+    Scenario: A replica that restarts without cluster-replica-no-failover loses the flag nofailover
+      Given a cluster of 1 primary with 1 replica each
+      When "cluster-replica-no-failover" is set to "yes" on node A1
+      And within 3 node timeouts every node flags node A1 as "nofailover"
+      And a client sends "CLUSTER SAVECONFIG" to node A1
+      And node A1 is restarted
+      Then within 3 node timeouts every node does not flag node A1 as "nofailover"
+
   Rule: A replica that was disconnected from its primary for too long does not take over
 
     @id:failure/validity/2 @must @slow @needs:kill @needs:config @needs:proxy

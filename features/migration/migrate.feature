@@ -22,6 +22,19 @@ Feature: MIGRATE
         | GET hello | bulk "world" |
       Then the key count of node A is 0
 
+    @id:migration/migrate/22 @must @cmd:migrate @cmd:cluster-setslot
+    Scenario: MIGRATE moves keys to two targets in turn, also if only the targets have opened the slots
+      redis-cli --cluster fix moves keys like this.
+
+      Given keys "hello", "b" hold "x"
+      When a client sends "CLUSTER SETSLOT 866 IMPORTING <A.id>" to node B
+      And a client sends "CLUSTER SETSLOT 3300 IMPORTING <A.id>" to node C
+      And a client sends to node A:
+        | command                              | reply       |
+        | MIGRATE <B.ip> <B.port> hello 0 5000 | simple "OK" |
+        | MIGRATE <C.ip> <C.port> b 0 5000     | simple "OK" |
+      Then the key counts of nodes B, C are 1
+
     @id:migration/migrate/15 @must @since:7.0 @needs:config
     Scenario: Migrated keys do not come back when the source loads its append-only file
       Given a cluster of 2 primaries where "appendonly" is "yes"
@@ -298,6 +311,16 @@ Feature: MIGRATE
         | SET {hello}2 old                                                                                                              | simple "OK" |
         | EVAL "return redis.call('restore',KEYS[2],1000,redis.call('dump',KEYS[1]),'ABSTTL','REPLACE')" 2 {hello}1 {hello}2            | simple "OK" |
         | EXISTS {hello}2                                                                                                               | integer 0   |
+
+    @id:migration/dump/7 @must @cmd:restore
+    Scenario: A key that RESTORE deletes because of an expiry time in the past is gone on the replica too
+      Given a cluster of 3 primaries with 1 replica each
+      And keys "{hello}1", "{hello}2" hold "x"
+      And every replica is in sync
+      When a client sends to node A:
+        | command                                                                                                            | reply       |
+        | EVAL "return redis.call('restore',KEYS[2],1000,redis.call('dump',KEYS[1]),'ABSTTL','REPLACE')" 2 {hello}1 {hello}2 | simple "OK" |
+      Then within 2 node timeouts the key counts of nodes A, A1 are 1
 
     @id:migration/dump/4 @must @cmd:restore @cmd:xadd
     Scenario: A restored stream has its last ID, even if that entry was deleted

@@ -159,6 +159,7 @@ Feature: Lost and late frames
       And a client sends "CLUSTER FAILOVER FORCE" to node A1
       Then within 3 node timeouts every node lists A1 as a primary
       And every node lists nodes A, A1, B, C as connected
+      And node A1 has sent node A no mfstart
 
     @id:partition/frames/18 @must @needs:proxy @cmd:cluster-failover
     Scenario: CLUSTER FAILOVER works at the second attempt if MFSTART was lost at the first

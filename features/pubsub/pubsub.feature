@@ -355,6 +355,15 @@ Feature: Publish and subscribe
         | PUBSUB SHARDCHANNELS       | array []                         |
       Then for 1 node timeout no subscriber has received anything
 
+    @id:pubsub/shard/25 @must @since:7.0 @cmd:spublish @cmd:publish
+    Scenario: Messages from another node reach only the subscribers of their own kind of channel
+      Given a cluster of 1 primary with 1 replica each
+      When a client subscribes to channel "hello" on node A1
+      And a client subscribes to shard channel "world" on node A1
+      And a client sends "SPUBLISH hello nothing" to node A
+      And a client sends "PUBLISH world nothing" to node A
+      Then for 1 node timeout no subscriber has received anything
+
     @id:pubsub/shard/6 @must @since:7.0 @cmd:publish @cmd:ssubscribe
     Scenario: PUBLISH does not reach subscribers of a shard channel with the same name
       Given a cluster of 3 primaries
@@ -380,11 +389,12 @@ Feature: Publish and subscribe
     @id:pubsub/shard/10 @must @since:7.0 @cmd:spublish @cmd:ssubscribe @cmd:cluster-setslot
     Scenario: The source serves the shard channels of a migrating slot
       Given a cluster of 3 primaries
-      And slot 866 is migrating from node A to node B
       When a client subscribes to shard channel "hello" on node A
+      And slot 866 is migrating from node A to node B
+      And a client subscribes to shard channel "hello" on node A
       And a client sends "SPUBLISH hello message" to node A
-      Then the reply is integer 1
-      And within 2 node timeouts the subscriber receives "message" on channel "hello"
+      Then the reply is integer 2
+      And within 2 node timeouts both subscribers receive "message" on channel "hello"
 
     @id:pubsub/shard/11 @must @since:7.0 @needs:config @cmd:spublish
     Scenario: With cluster-allow-pubsubshard-when-down no, SPUBLISH gets CLUSTERDOWN

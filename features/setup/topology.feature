@@ -364,6 +364,7 @@ Feature: Cluster information
       When a puppet X joins as a replica of node A
       Then every node lists X as a replica of A
       And CLUSTER SLOTS on node B names A alone for slot 0
+      And CLUSTER SHARDS on node B gives node X the health bulk "loading"
 
     @id:setup/slots/3 @must @needs:kill @cmd:cluster-slots
     Scenario: CLUSTER SLOTS omits a failed replica
