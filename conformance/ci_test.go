@@ -254,7 +254,8 @@ func TestGitLabJob(t *testing.T) {
 			var lines []string
 			for _, line := range job.Script {
 				if strings.HasPrefix(line, "go install github.com/clusterspec/clusterspec@") {
-					line = `(cd "$GITHUB_ACTION_PATH" && GOBIN=` + bin + ` go install -buildvcs=false .)`
+					// with the flags of the action and of make, so that nothing is compiled anew for it
+					line = `(cd "$GITHUB_ACTION_PATH" && GOBIN=` + bin + ` go install -trimpath -buildvcs=false .)`
 				}
 				lines = append(lines, line)
 			}

@@ -47,7 +47,8 @@ func (w *World) invariants() error {
 // crashWords are in the log of a server that has crashed.
 var crashWords = []string{
 	"REDIS BUG REPORT", "VALKEY BUG REPORT", "ASSERTION FAILED", "Guru Meditation", "crashed by signal",
-	"\npanic: ", "\nfatal error: ", "runtime error: ", "AddressSanitizer", "WARNING: DATA RACE", "Traceback (most recent",
+	"\npanic: ", "\nfatal error: ", "runtime error: ", "AddressSanitizer", "WARNING: DATA RACE",
+	"Traceback (most recent",
 }
 
 // crashIn returns the first line of a log that tells of a crash, or "".

@@ -24,7 +24,7 @@ type concurrency struct{ least, most int }
 // Limits per core, and limits that hold on any number of cores.
 var (
 	embeddedPerCore = concurrency{3, 40}
-	startedPerCore  = concurrency{1, 9}
+	startedPerCore  = concurrency{1, 14}
 	atLeast         = 2
 	mostParallel    = 80
 )

@@ -171,14 +171,15 @@ func (p *pool) decline(s catalogue.Shape, promised <-chan *pooled) {
 }
 
 // feedPart is the time between the starts of two clusters of a shape, as a part of the node timeout. Short scenarios
-// give theirs back in that time, so that few clusters are enough for many scenarios.
+// give theirs back in that time, so that few clusters are enough for many scenarios. It is shorter the more of them
+// wait, since many do not give theirs back.
 const feedPart = 10
 
 // feed forms a cluster for each scenario that waits, with some time between them.
 func (p *pool) feed(s catalogue.Shape) {
 	of := p.of(s)
 	for of.forming < len(of.waiting) && !of.delayed {
-		early := p.nodeTimeout/feedPart - time.Since(of.begun)
+		early := p.nodeTimeout/time.Duration(max(feedPart, len(of.waiting)-of.forming)) - time.Since(of.begun)
 		if early <= 0 || p.exists {
 			p.form(s)
 			continue

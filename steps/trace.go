@@ -28,22 +28,27 @@ type trace struct {
 }
 
 type tracedExchange struct {
-	at             time.Time
-	node           string
-	request, reply string
+	wire.Exchange
+	node string
+}
+
+// texts formats an exchange. Most are dropped before anybody needs that.
+func (e tracedExchange) texts() (request, reply string) {
+	request, reply = cut(commandText(e.Request)), brief(e.Reply)
+	if len(e.Request) == 0 {
+		request = unasked
+	}
+	if e.Err != nil {
+		reply = e.Err.Error()
+	}
+	return request, reply
 }
 
 // unasked replaces the request where a node sent something by itself.
 const unasked = "(unasked)"
 
 func (t *trace) add(node string, e wire.Exchange) {
-	next := tracedExchange{at: e.At, node: node, request: cut(commandText(e.Request)), reply: brief(e.Reply)}
-	if len(e.Request) == 0 {
-		next.request = unasked
-	}
-	if e.Err != nil {
-		next.reply = e.Err.Error()
-	}
+	next := tracedExchange{e, node}
 	if t.all != nil {
 		t.all(node, e)
 	}
@@ -63,13 +68,13 @@ func (t *trace) add(node string, e wire.Exchange) {
 
 // isRepeated reports whether a poll got the same reply as before.
 func (t *trace) isRepeated(e tracedExchange) bool {
-	if t.polled == nil || e.request == unasked {
+	if t.polled == nil || len(e.Request) == 0 {
 		return false
 	}
-	question := e.node + " " + e.request
-	before, asked := t.polled[question]
-	t.polled[question] = e.reply
-	return asked && before == e.reply
+	request, reply := e.texts()
+	before, asked := t.polled[e.node+" "+request]
+	t.polled[e.node+" "+request] = reply
+	return asked && before == reply
 }
 
 // polling leaves out repeated exchanges until over is called.
@@ -89,8 +94,9 @@ func (t *trace) since(began time.Time) (all []reports.Exchange, dropped int) {
 	defer t.mutex.Unlock()
 	for _, part := range [][]tracedExchange{t.first, t.last} {
 		for _, e := range part {
+			request, reply := e.texts()
 			all = append(all,
-				reports.Exchange{AtMillis: millisSince(began, e.at), Node: e.node, Request: e.request, Reply: e.reply})
+				reports.Exchange{AtMillis: millisSince(began, e.At), Node: e.node, Request: request, Reply: reply})
 		}
 	}
 	return all, t.dropped

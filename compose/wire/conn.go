@@ -334,7 +334,7 @@ func (c *Conn) write(ctx context.Context, b []byte) error {
 
 // withDeadline runs a blocking operation that ends with ctx, by deadline or by cancellation.
 func withDeadline(ctx context.Context, setDeadline func(time.Time) error, operation func() (int, error)) (int, error) {
-	if err := ctx.Err(); err != nil {
+	if err := context.Cause(ctx); err != nil {
 		return 0, err
 	}
 	deadline, _ := ctx.Deadline()

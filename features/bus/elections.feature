@@ -133,9 +133,11 @@ Feature: Elections
       And within 1 node timeout node A1 has sent puppet X an auth-req
       And within 1 node timeout node A1 has sent puppet Y an auth-req
       And a client sends "CLUSTER REPLICATE <X.id>" to node A1
+      And puppet X votes for everybody
+      And puppet Y votes for everybody
       And puppet X answers the last request for its vote
       And puppet Y answers the last request for its vote
-      Then for 1 node timeout node A1 lists A1 as a replica of X
+      Then for 2 node timeouts node A1 lists A1 as a replica of X
 
     @id:bus/elections/7 @must @slow @needs:puppet @needs:kill
     Scenario: Votes of the same primary in several elections do not add up

@@ -31,7 +31,7 @@ type duties struct {
 	heldDials []*node.Conn             // see holdDial
 	stopping  bool                     // a shutdown is in progress
 	stayed    atomic.Bool              // a shutdown was aborted, or has failed
-	alone     bool                     // the process runs nothing but this node, and has a second processor for its goroutines
+	alone     bool                     // the only node of a process with several processors
 	at        clock.Instant            // last result of now
 }
 
