@@ -275,7 +275,7 @@ func (w *World) continuesWithinBacklog(name string) error {
 	beyond := []place{
 		{has.id, has.first - 1}, {has.id, has.last + far}, {stranger, has.first}, {stranger, has.last + 1},
 	}
-	if has.second > 0 {
+	if has.second >= has.first { // otherwise there was no earlier id, or the backlog no longer reaches it
 		within = append(within, place{has.earlierID, has.second})
 		beyond = append(beyond, place{has.earlierID, has.second + 1})
 	}

@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -202,11 +203,11 @@ func (w *World) keysOfSizes(count, slot, smallest, largest int) error {
 
 // randomText returns random bytes.
 func randomText(r *rand.Rand, bytes int) string {
-	text := make([]byte, bytes)
-	for i := range text {
-		text[i] = byte(r.IntN(256))
+	text := make([]byte, 0, bytes+8)
+	for len(text) < bytes {
+		text = binary.LittleEndian.AppendUint64(text, r.Uint64())
 	}
-	return string(text)
+	return string(text[:bytes])
 }
 
 func (w *World) keysLieOn(name string) error {

@@ -136,7 +136,7 @@ Feature: Joining nodes
       When every node is restarted
       Then within 5 node timeouts every node lists nodes A, B, C as connected
 
-    @id:setup/meet/14 @should @since:7.0 @needs:config-file @needs:kill @needs:restart
+    @id:setup/meet/14 @should @slow @since:7.0 @needs:config-file @needs:kill @needs:restart
     Scenario: A node does not start if its bus port is in use
       Given 2 nodes that do not know each other
       When a client sends "CONFIG REWRITE" to node B
