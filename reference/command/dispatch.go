@@ -416,7 +416,7 @@ func (e *Engine) conclude(c *Call) {
 			e.propagate(c.Args...)
 		}
 	}
-	if e.depth == 0 {
+	if e.depth == 0 && (e.outgoing.commands > 0 || e.outgoing.forFile != nil || e.saver.due) {
 		if e.outgoing.commands > 1 {
 			// these commands also delete expired keys that they come across
 			e.outgoing.apart = c.Cmd.Name == "scan" || c.Cmd.Name == "randomkey"

@@ -85,6 +85,11 @@ func (t *commandTable) command(name []byte) *Command {
 			}
 		}
 	}
+	return t.mapped(name)
+}
+
+// mapped finds the commands that are not packed.
+func (t *commandTable) mapped(name []byte) *Command {
 	var lower [maxNameBytes]byte
 	if len(name) > len(lower) {
 		return nil
@@ -105,14 +110,15 @@ const maxNameBytes = 128
 // a lower-case letter, so names of letters cannot collide with others.
 func packName(name []byte) uint64 {
 	const caseBits = 0x2020202020202020
-	if len(name) == packedBytes {
-		return binary.LittleEndian.Uint64(name) | caseBits
-	}
+	n := len(name)
 	var word uint64
-	for i, b := range name {
-		word |= uint64(b|0x20) << (8 * i)
+	switch {
+	case n >= 4: // the two halves overlap
+		word = uint64(binary.LittleEndian.Uint32(name)) | uint64(binary.LittleEndian.Uint32(name[n-4:]))<<(8*(n-4)&63)
+	case n > 0:
+		word = uint64(name[0]) | uint64(name[n/2])<<(8*(n/2)) | uint64(name[n-1])<<(8*(n-1)&63)
 	}
-	return word
+	return word | caseBits>>(8*uint(packedBytes-n))
 }
 
 // build fills the table, and panics if rows contradict each other.

@@ -315,6 +315,10 @@ func (db *DB) value(rec record) (v Value) {
 
 // read reads the value of a record into v, which must be zero.
 func (db *DB) read(rec record, v *Value) {
+	if rec[0] == byte(String) { // the usual record: no expiry, and short lengths
+		v.Kind, v.Str = String, rec.shortStr()
+		return
+	}
 	v.Kind, v.Raw, v.ExpireAt = rec.kind(), rec.raw(), rec.expiry()
 	if place, ok := rec.objectPlace(); ok {
 		v.Object = db.objects.all[place]

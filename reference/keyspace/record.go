@@ -135,6 +135,13 @@ func (r record) str() []byte {
 	return r[start:end:end]
 }
 
+// shortStr is str for a record without expiry and wide lengths.
+func (r record) shortStr() []byte {
+	start := headBytes + int(r[1])
+	end := start + int(binary.LittleEndian.Uint16(r[2:]))
+	return r[start:end:end]
+}
+
 // objectPlaceBytes is the size of an object's position, which is the value in its record.
 const objectPlaceBytes = 4
 
