@@ -196,7 +196,7 @@
     - {mended: Redis 3.0.0, change: "0d4380425", fault: "refuses the writes of its primary because it has too few replicas of its own", noticed: [failure/settings/6]}
     - {mended: Redis 6.0.10, change: "#8016", fault: "answers OBJECT ENCODING of an expired key on a replica", noticed: [distribution/expiry/4], defect: replica-shows-expired}
     - {mended: Redis 7.0.6, change: "#11296", fault: "keeps a connection open that only needed a snapshot, so a backup never ends", noticed: [tools/backup/1]}
-    - {mended: Redis 3.2.10, change: "#4048", fault: "revives an expired key by PERSIST", none: "not specific to clusters"}
+    - {mended: Redis 3.2.10, change: "#4048", fault: "revives an expired key by PERSIST", noticed: [distribution/lifetime/3]}
     - {mended: Redis 4.0.0, change: "#3899", fault: "loses the rest of a command if the link breaks in the middle of it", noticed: [interop/data/1, partition/pieces/1]}
     - {mended: Redis 4.0.0, change: "PSYNC2: Do not accept WAIT in slave instances", fault: "accepts WAIT on a replica", noticed: [failure/writes/6], defect: replica-waits}
     - {mended: Redis 4.0.7, change: "689b64c3a", fault: "drops its backlog when it takes over, so the other replicas need a full synchronization", noticed: [failure/resync/1, interop/partial/2]}

@@ -3,8 +3,13 @@ package steps
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/process"
+	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
@@ -12,5 +17,27 @@ import (
 func TestEveryAbilityIsChecked(t *testing.T) {
 	if known := slices.Sorted(maps.Keys(abilities())); !slices.Equal(known, catalogue.Abilities) {
 		t.Errorf("checked: %v\ntags name: %v", known, catalogue.Abilities)
+	}
+}
+
+// DEBUG is no part of the protocol: scenarios that send it do not fail on a server that forbids or lacks it.
+func TestDebugIsAnAbility(t *testing.T) {
+	for options, reason := range map[string]string{
+		"--enable-debug-command no": "without enable-debug-command yes",
+		"--rename-command DEBUG ''": "has no DEBUG",
+	} {
+		line := "redis-server {options} " + options
+		server, err := process.New("exec:"+line, line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		report, err := Run(t.Context(), Options{Targets: []target.Target{server}, Features: features.FS,
+			IDs: []string{"migration/migrate/21"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := report.Results[0]; r.Verdict != reports.Unsupported || !strings.Contains(r.Reason, reason) {
+			t.Errorf("%s: %s: %s", options, r.Verdict, r.Reason)
+		}
 	}
 }

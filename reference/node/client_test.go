@@ -409,3 +409,37 @@ func TestLongArgumentsAreNotCopied(t *testing.T) {
 		t.Errorf("%d bytes in %d buffers are kept though nobody uses them", s.bytes, len(s.buffers))
 	}
 }
+
+// After a long request, there is room for the next one in one piece. All clients share it, so an incomplete request
+// must not stay there.
+func TestLongRequestsShareOneBuffer(t *testing.T) {
+	l := newTestNode(t, nil)
+	first, second, usual := l.accept(), l.accept(), make([]byte, 64<<10)
+	request := func(letter string) []byte {
+		return resp.AppendCommandStrings(nil, "SET", letter, strings.Repeat(letter, 100_000))
+	}
+	receive := func(c *Conn, data []byte) (reads int) {
+		for ; len(data) > 0; reads++ {
+			room := l.node.Room(c, usual)
+			n := copy(room, data)
+			l.node.Receive(l.now, c, room[:n])
+			data = data[n:]
+		}
+		return reads
+	}
+	receive(first, request("a"))
+	receive(second, request("b"))
+	receive(first, request("c")[:90_000])
+	if reads := receive(second, request("d")); reads != 1 {
+		t.Errorf("the second long request took %d reads", reads)
+	}
+	receive(first, request("c")[90_000:])
+	l.turn()
+	l.take(first)
+	for _, letter := range []string{"c", "d"} {
+		l.send(first, "GET "+letter+"\r\n")
+		if l.take(first) != "$100000\r\n"+strings.Repeat(letter, 100_000)+"\r\n" {
+			t.Errorf("key %s has another value", letter)
+		}
+	}
+}

@@ -157,3 +157,27 @@ func TestMissingProgram(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// A fork of Redis has another name, and forbids DEBUG by default as well.
+func TestDebugIsAllowedUnderAnotherName(t *testing.T) {
+	server, err := exec.LookPath("redis-server")
+	if err != nil {
+		t.Fatal("this test needs redis-server on PATH: ", err)
+	}
+	program := filepath.Join(t.TempDir(), "fork")
+	if err := os.Symlink(server, program); err != nil {
+		t.Fatal(err)
+	}
+	fork, err := New("exec:"+program, program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := fork.Start(t.Context(), target.Topology{Nodes: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if reply, err := target.Ask(t.Context(), c.Nodes()[0].Addr(), "DEBUG", "SLEEP", "0"); reply.Text != "OK" {
+		t.Errorf("DEBUG SLEEP 0: %s, %v", reply, err)
+	}
+}
