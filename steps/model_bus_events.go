@@ -140,6 +140,9 @@ func (m *busModel) drawRole(r *rand.Rand) *modelEvent {
 	if from == to || !m.isPrimary(to) || m.hasSlots(from) || m.hasReplicas(from) {
 		return nil
 	}
+	if m.isPrimary(from) && m.nodes[from].rival { // Valkey may take that for a late frame from before the takeover
+		return nil
+	}
 	h := m.headerOf(to)
 	h.primary = to
 	return m.ping(from, h)

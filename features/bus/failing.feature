@@ -39,6 +39,17 @@ Feature: Failure reports
       Then within 1 node timeout node A marks node B as "fail"
       And within 1 node timeout node A has sent puppet X a fail frame about node B
 
+    @id:bus/failing/21 @must @needs:puppet @needs:kill
+    Scenario: Replicas are told of a failure too
+      Given a cluster of 2 primaries
+      And a puppet X joins
+      And puppet X claims slot 0 with config epoch 10
+      And a puppet Z joins as a replica of node A
+      When node B is killed
+      And within 3 node timeouts node A marks node B as "fail?"
+      And puppet X says that node B may be failing
+      Then within 2 node timeouts node A has sent puppet Z a fail frame about node B
+
     @id:bus/failing/4 @must @needs:puppet @needs:kill
     Scenario: A failure report from a replica does not count
       Given a cluster of 2 primaries
