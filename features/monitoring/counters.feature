@@ -260,6 +260,15 @@ Feature: Counters
         | cluster_stats_messages_received      | ...   |
       And the messages that CLUSTER INFO on every node counts add up
 
+    @id:monitoring/messages/3 @must @cmd:cluster-info
+    Scenario: A PONG is not answered
+      Given 2 nodes that do not know each other
+      When node A meets node B
+      And within 5 node timeouts every node lists nodes A, B as connected
+      Then for 1 node timeout CLUSTER INFO on node A says:
+        | field                            | value         |
+        | cluster_stats_messages_pong_sent | from 0 to 100 |
+
     @id:monitoring/messages/2 @should @since:7.0 @cmd:cluster-info @cmd:publish @cmd:spublish
     Scenario: CLUSTER INFO counts the frames of PUBLISH and SPUBLISH
       Given a cluster of 1 primary with 1 replica each

@@ -21,6 +21,14 @@ Feature: MOVED
       Then the reply is error "MOVED 12182 <C.addr>"
       And the key counts of all nodes are 0
 
+    @id:redirection/moved/12 @must
+    Scenario: MOVED has every digit of the slot
+      Given a cluster of 3 primaries
+      Then a key of slot 10 is served by node A, and every other node says MOVED to A
+      And a key of slot 100 is served by node A, and every other node says MOVED to A
+      And a key of slot 1000 is served by node A, and every other node says MOVED to A
+      And a key of slot 10000 is served by node B, and every other node says MOVED to B
+
     @id:redirection/moved/3 @must
     Scenario: A client that follows MOVED reaches the owner of the slot
       Given a cluster of 3 primaries
