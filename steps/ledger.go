@@ -64,7 +64,8 @@ func (l *ledger) stepTook(s *catalogue.Scenario, step string, d time.Duration) {
 }
 
 // endScenario records the World's checks, waits and timeline when its scenario ends, and an invariant that it found
-// broken.
+// broken. It relies on godog calling the After hook before it reports the last step, since settle then closes the
+// entry.
 func (l *ledger) endScenario(s *catalogue.Scenario, w *World, views []reports.NodeView, broken error) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()

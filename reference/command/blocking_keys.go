@@ -156,7 +156,7 @@ func (e *Engine) serveWaits() {
 // serveWait serves one session, unless a key of its request is being migrated.
 func (e *Engine) serveWait(s *Session, key []byte) {
 	w := s.wait.keys
-	c := e.prepare(s, w.cmd, w.args)
+	c := e.newCall(s, w.cmd, w.args)
 	if e.freezes() && e.touchesFrozen(c) {
 		return
 	}
@@ -272,9 +272,9 @@ func (e *Engine) redirectWait(s *Session) bool {
 	caller := e.caller
 	e.caller = s
 	defer func() { e.caller = caller }()
-	e.redirect(e.prepare(s, s.wait.keys.cmd, s.wait.keys.args), to)
+	e.redirect(e.newCall(s, s.wait.keys.cmd, s.wait.keys.args), to)
 	if e.Defects.Has(defect.BlockedTwice) {
-		e.redirect(e.prepare(s, s.wait.keys.cmd, s.wait.keys.args), to)
+		e.redirect(e.newCall(s, s.wait.keys.cmd, s.wait.keys.args), to)
 	}
 	e.Unblock(s)
 	return true

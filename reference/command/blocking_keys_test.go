@@ -70,7 +70,7 @@ func TestWaitsAreRedirected(t *testing.T) {
 		b := tt.view.bench(t)
 		s := b.client()
 		key := "{" + tt.tag + "}"
-		c := b.prepare(s, table.command([]byte("blpop")), words("BLPOP", key, "0")) // received before the slot was lost
+		c := b.newCall(s, table.command([]byte("blpop")), words("BLPOP", key, "0")) // received before the slot was lost
 		c.WaitForKeys(1, 1, keyspace.ListKind, 0, nil, replyNullArray)
 		if b.Deadline() > b.Now.Mono+waitCheckPeriod {
 			t.Errorf("%s: no look at the slots is due", tt.tag)

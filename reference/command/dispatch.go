@@ -209,7 +209,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 		return e.reject(s, cmd, e.notInTransaction(cmd))
 	}
 
-	c := e.prepare(s, cmd, args)
+	c := e.newCall(s, cmd, args)
 	c.flags = flags
 	if len(e.injections) > 0 {
 		if text := e.injected(c); text != "" {
@@ -335,8 +335,8 @@ func (e *Engine) reject(s *Session, cmd *Command, text string) Status {
 	return Done
 }
 
-// prepare returns a Call for a request, in memory that is reused.
-func (e *Engine) prepare(s *Session, cmd *Command, args [][]byte) *Call {
+// newCall returns a Call for a request, in memory that is reused.
+func (e *Engine) newCall(s *Session, cmd *Command, args [][]byte) *Call {
 	c := &e.call[e.depth]
 	// Clear it first and then set the fields: a composite literal would be built elsewhere and copied, 3 % of a GET.
 	*c = Call{}

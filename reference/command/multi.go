@@ -182,7 +182,7 @@ func execute(c *Call) {
 		c.Reply.Proto = oldestProtocol
 	}
 	for i := range q.requests {
-		inner := c.prepare(s, q.requests[i].cmd, q.requests[i].args)
+		inner := c.newCall(s, q.requests[i].cmd, q.requests[i].args)
 		inner.inTransaction = true
 		if s.guarded && !c.Defects.Has(defect.ExecKeepsRights) && inner.forbiddenAtExec() {
 			continue

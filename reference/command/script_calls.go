@@ -103,7 +103,7 @@ func (r *scriptRun) Call(args [][]byte, proto int, _ bool) []byte {
 	if problem := r.refuses(cmd, args); problem != "" {
 		return r.refuse(cmd, problem)
 	}
-	inner := e.prepare(r.c.Session, cmd, args)
+	inner := e.newCall(r.c.Session, cmd, args)
 	inner.Reply, inner.inTransaction, inner.inScript, inner.script = &r.reply, true, true, r.c
 	if cmd.Flags.Has(Write) {
 		r.wrote = true
