@@ -325,7 +325,8 @@ func (t *busTrial) answers() error {
 		get := []string{"GET", modelKeys()[i]}
 		requests = append(requests, []string{"ASKING"}, get, get,
 			[]string{"CLUSTER", "COUNTKEYSINSLOT", itoa(modelSlots[i])})
-		want = append(want, replyOK, m.read(i, true), m.read(i, false), map[bool]string{false: "0", true: "1"}[s.hasKey])
+		keys := map[bool]string{false: "0", true: "1"}[s.hasKey]
+		want = append(want, replyOK, m.read(i, true), m.read(i, false), keys)
 	}
 	for _, n := range m.nodes[firstPeer:] {
 		if n.known && !n.failed {
