@@ -69,7 +69,7 @@ func (w *World) sends(which, command, name string) error {
 	if err != nil {
 		return err
 	}
-	_, err = w.clientNamed(which).do(m, args...)
+	_, err = w.clientNamed(which).request(m, args...)
 	return err
 }
 
@@ -136,7 +136,7 @@ func (w *World) sendsAll(which, name string, table *godog.Table) error {
 	}
 	c := w.clientNamed(which)
 	return w.eachRow(table, func(command []string, want string) error {
-		value, err := c.do(m, command...)
+		value, err := c.request(m, command...)
 		if err != nil {
 			return err
 		}

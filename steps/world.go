@@ -39,6 +39,7 @@ type World struct {
 
 	clients     map[string]*client
 	last        reply
+	beganSave   bool // a client has sent BGSAVE
 	subscribers []*subscriber
 	waiting     waiting // the connection that waits for a reply
 	waiters     []*waitingClient
