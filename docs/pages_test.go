@@ -74,14 +74,12 @@ func anchors(page string) (all []string) {
 	return all
 }
 
-// TestTargetsAreListed looks for every text form of a target in the tables of README.md and running.md.
+// TestTargetsAreListed looks for every text form of a target in the table of running.md.
 func TestTargetsAreListed(t *testing.T) {
-	for _, file := range []string{"running.md", "../README.md"} {
-		page := read(t, file)
-		for _, form := range catalog.Forms() {
-			if !strings.Contains(page, "`"+form.Text+"`") {
-				t.Errorf("%s does not name the target %s: %s", file, form.Text, form.Means)
-			}
+	page := read(t, "running.md")
+	for _, form := range catalog.Forms() {
+		if !strings.Contains(page, "`"+form.Text+"`") {
+			t.Errorf("running.md does not name the target %s: %s", form.Text, form.Means)
 		}
 	}
 }

@@ -19,6 +19,7 @@ import (
 var notTyped = map[string]string{
 	"make ":                                 "CI runs the targets of the Makefile; here they only have to be there",
 	"go install ":                           "this version is not published when its tests run",
+	"git clone ":                            "likewise",
 	"docker run ":                           "compose/check.sh starts the image",
 	"bench gate --file gates.yaml --target": "it measures for minutes; `make bench-smoke` does in CI",
 	"--bind 0.0.0.0":                        "the page has a cluster on that port already",
