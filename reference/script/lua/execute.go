@@ -223,7 +223,14 @@ reload:
 				continue
 			}
 			goto arithmetic
-		case opPower, opPowerK:
+		case opPower:
+			goto arithmetic
+		case opPowerK:
+			if x := at(r, uintptr(i.b)); x.isNumber() {
+				t.steps -= seriesSteps
+				a.setNumber(power(x.num(), at(constants, uintptr(i.c)).num()))
+				continue
+			}
 			goto arithmetic
 		case opDivide, opModulo:
 			if x, y := at(r, uintptr(i.b)), at(r, uintptr(i.c)); x.isNumber() && y.isNumber() {

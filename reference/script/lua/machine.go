@@ -205,9 +205,12 @@ func (m *Machine) Clean() {
 
 // reserve makes room for n values from a position on.
 func (t *thread) reserve(from, n int) {
-	if from+n+spare <= len(t.stack) {
-		return
+	if from+n+spare > len(t.stack) {
+		t.grow(from, n)
 	}
+}
+
+func (t *thread) grow(from, n int) {
 	size := max(2*len(t.stack), from+n+2*spare)
 	t.charge((size - len(t.stack)) * valueBytes)
 	stack := make([]Value, size)
@@ -287,7 +290,14 @@ func (t *thread) push(f *Function, place, n, want int) {
 			t.stack[base+i] = Nil
 		}
 	}
-	t.frames = append(t.frames, frame{function: f, base: base, result: place, want: want, variadic: int32(variadic)})
+	added := t.addFrame()
+	added.function, added.base, added.result, added.want, added.variadic = f, base, place, want, int32(variadic)
+}
+
+// addFrame adds an empty frame. Filling it in place is faster than copying one that was just written.
+func (t *thread) addFrame() *frame {
+	t.frames = append(t.frames, frame{})
+	return &t.frames[len(t.frames)-1]
 }
 
 // argTable returns the table arg of a variadic function.
@@ -455,7 +465,9 @@ func (t *thread) callFrom(kind frameKind, f Value, args []Value) Value {
 	place := t.top
 	t.reserve(place, len(args)+1)
 	t.stack[place] = f
-	copy(t.stack[place+1:], args)
+	for i, arg := range args { // faster than copy for so few
+		t.stack[place+1+i] = arg
+	}
 	t.callAt(kind, place, len(args))
 	result := Nil
 	if t.top > place {
@@ -472,7 +484,8 @@ func (t *thread) callAt(kind frameKind, place, n int) {
 	}
 	t.depth++
 	entry, inHost := len(t.frames), t.inHost
-	t.frames = append(t.frames, frame{kind: kind, result: place})
+	added := t.addFrame()
+	added.kind, added.result = kind, place
 	t.inHost = false
 	if _, err := t.protect(entry, func() bool { return t.enter(place, n, -1) || t.execute() }); err != nil {
 		panic(err)

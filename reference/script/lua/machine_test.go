@@ -3,7 +3,7 @@ package lua
 import "testing"
 
 // start runs a program with a limit.
-func start(t *testing.T, m *Machine, text string, limit Limit) (Value, Result) {
+func start(t testing.TB, m *Machine, text string, limit Limit) (Value, Result) {
 	t.Helper()
 	m.OpenLibraries()
 	p, err := Compile(text, "test")
@@ -50,5 +50,23 @@ func TestMemoryThatIsFree(t *testing.T) {
 	if v, result := start(t, New(), "local t = {} for i = 1, 1000 do t[i] = ('x'):rep(10000) .. i end",
 		limit); result != Failed || v.String() != errMemory {
 		t.Errorf("strings that are kept: %v", v)
+	}
+}
+
+func BenchmarkLoops(b *testing.B) {
+	for name, text := range map[string]string{
+		"sum":   "local s = 0 for i = 1, 100000 do s = s + i % 7 end",
+		"power": "local s = 0 for i = 1, 100000 do s = s + (1 + i / 1000) ^ 1.37 end",
+		"log":   "local s = 0 for i = 1, 100000 do s = s + math.log(i) end",
+		"calls": "local function f(n) if n < 2 then return n end return f(n-1) + f(n-2) end f(23)",
+		"sort":  "local t = {} for i = 1, 5000 do t[i] = i * 7919 % 10007 end table.sort(t, function(a, b) return a < b end)",
+	} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				if v, result := start(b, New(), text, Limit{Steps: 1 << 30, Memory: 1 << 30}); result != Done {
+					b.Fatal(v)
+				}
+			}
+		})
 	}
 }

@@ -29,8 +29,8 @@ func costly(f Native) Native {
 
 var mathFunctions = Functions{
 	"abs": one(math.Abs), "ceil": one(math.Ceil), "floor": one(math.Floor), "sqrt": one(math.Sqrt),
-	"exp": costly(one(exp)), "log": costly(signed(log)), "log10": costly(one(log10)),
-	"sin": costly(signed(sin)), "cos": costly(signed(cos)), "tan": costly(signed(tan)),
+	"exp": costly(one(exp)), "log": signed(log), "log10": costly(one(log10)),
+	"sin": signed(sin), "cos": signed(cos), "tan": signed(tan),
 	"asin": costly(one(asin)), "acos": costly(one(acos)), "atan": costly(one(atan)),
 	"sinh": costly(one(sinh)), "cosh": costly(one(cosh)), "tanh": one(tanh),
 	"deg":   one(func(f float64) float64 { return f / (math.Pi / 180) }),
@@ -99,16 +99,18 @@ var mathFunctions = Functions{
 	},
 }
 
-// signed is one for functions that return a negative NaN for invalid arguments, as C does, which is visible when it is
-// printed.
+// signed is costly(one(f)) for functions that return a negative NaN for invalid arguments, as C does, which is visible
+// when it is printed.
 func signed(f func(float64) float64) Native {
-	return one(func(x float64) float64 {
+	return func(c Call) int {
+		c.Spend(seriesSteps)
+		x := c.Number(1)
 		y := f(x)
 		if y != y && x == x {
 			y = math.Copysign(y, -1)
 		}
-		return y
-	})
+		return c.Return(Number(y))
+	}
 }
 
 // remainder is math.fmod.

@@ -7,46 +7,7 @@ import "math"
 // still gives the first approximation, and the results for infinity, NaN and extreme arguments.
 
 // seriesSteps is the number of steps for one of these functions.
-const seriesSteps = 200
-
-var (
-	wideLn2    = wide{math.Ln2, math.Ln2 - 0x1.62e42fefa39efp-1}
-	wideHalfPi = wide{math.Pi / 2, math.Pi/2 - 0x1.921fb54442d18p0}
-)
-
-// inverseFactorials has 1/n! for the terms of series that are not negligible.
-var inverseFactorials = func() (inverses [22]wide) {
-	inverses[0] = widen(1)
-	for n := 1; n < len(inverses); n++ {
-		inverses[n] = inverses[n-1].over(widen(float64(n)))
-	}
-	return inverses
-}()
-
-// series returns 1/first! + x/(first+stride)! + x^2/(first+2*stride)! and so on.
-func series(x wide, first, stride int) (sum wide) {
-	for n := first + len(inverseFactorials) - stride; n >= first; n -= stride {
-		sum = sum.times(x).plus(inverseFactorials[n])
-	}
-	return sum
-}
-
-// wideExp returns e^x as fraction * 2^exponent.
-func wideExp(x wide) (fraction wide, exponent int) {
-	n := math.Round(x.high / math.Ln2)
-	return series(x.minus(wideLn2.times(widen(n))), 0, 1), int(n)
-}
-
-// wideLog improves the logarithm of a positive finite number by a step of Newton's method.
-func wideLog(x float64) wide {
-	fraction, exponent := math.Frexp(x)
-	if fraction < math.Sqrt2/2 {
-		fraction, exponent = 2*fraction, exponent-1
-	}
-	guess := math.Log(fraction)
-	correction := series(widen(-guess), 0, 1).times(widen(fraction)).minus(widen(1))
-	return wideLn2.times(widen(float64(exponent))).plus(widen(guess).plus(correction))
-}
+const seriesSteps = 20
 
 // isOrdinary reports whether a number is finite and not zero.
 func isOrdinary(f float64) bool { return f != 0 && math.Abs(f) <= math.MaxFloat64 }
@@ -60,8 +21,11 @@ func roundedExp(x wide) float64 {
 	if !(math.Abs(x.high) < exponentMax) {
 		return math.Exp(x.high)
 	}
-	fraction, exponent := wideExp(x)
-	return math.Ldexp(fraction.high, exponent)
+	fraction, exponent := splitExp(x)
+	if -1022 < exponent && exponent < 1023 { // faster than Ldexp
+		return fraction * math.Float64frombits(uint64(exponent+1023)<<52)
+	}
+	return math.Ldexp(fraction, exponent)
 }
 
 func log(x float64) float64 {
@@ -91,15 +55,21 @@ func log10(x float64) float64 {
 
 // power is the operator ^ and math.pow.
 func power(a, b float64) float64 {
+	switch {
+	case b == 2 && a == a:
+		return a * a
+	case b > 0 && b <= 64 && b == math.Trunc(b) && math.Abs(a) > 0x1p-14 && math.Abs(a) < 0x1p14:
+		return wholePower(a, int(b))
+	case a > 0 && isOrdinary(a) && math.Abs(b) < 0x1p64 && b != math.Trunc(b):
+		return roundedExp(wideLog(a).times(widen(b)))
+	}
 	rough := math.Pow(a, b)
 	switch {
 	case rough != rough:
 		return invalidPower(a, b)
-	case b == 2:
-		return a * a
 	case isSimplePower(a, b) || !isOrdinary(a) || !isOrdinary(b) || !isOrdinary(rough):
 		return rough
-	case b == math.Trunc(b) && b > 0 && b <= 64 && math.Abs(math.Logb(rough)) < 900:
+	case b > 0 && b <= 64 && b == math.Trunc(b) && math.Abs(math.Logb(rough)) < 900:
 		return wholePower(a, int(b))
 	}
 	return math.Copysign(roundedExp(wideLog(math.Abs(a)).times(widen(b))), rough)
@@ -125,6 +95,9 @@ func invalidPower(a, b float64) float64 {
 
 // wholePower multiplies, which is faster than a series.
 func wholePower(a float64, n int) float64 {
+	if a == 2 {
+		return 2 * float64(uint64(1)<<(n-1))
+	}
 	result := widen(1)
 	for square := widen(a); n > 0; n, square = n/2, square.times(square) {
 		if n%2 == 1 {
@@ -134,23 +107,11 @@ func wholePower(a float64, n int) float64 {
 	return result.high
 }
 
-// angleMax is the largest angle that the digits of wideHalfPi are enough for.
+// angleMax is the largest angle that the digits of widePi are enough for.
 const angleMax = 1 << 30
 
-// wideSinCos returns sine and cosine of an angle up to angleMax.
-func wideSinCos(angle float64) (sine, cosine wide) {
-	quarters := math.Round(angle / (math.Pi / 2))
-	x := widen(angle).minus(wideHalfPi.times(widen(quarters)))
-	square := wide{}.minus(x.times(x))
-	sine, cosine = series(square, 1, 2).times(x), series(square, 0, 2)
-	for range int(quarters) & 3 {
-		sine, cosine = cosine, wide{}.minus(sine)
-	}
-	return sine, cosine
-}
-
-// circular returns a function of an angle, given its approximation and its value by sine and cosine.
-func circular(rough func(float64) float64, exact func(sine, cosine wide) wide) func(float64) float64 {
+// circular returns a function of an angle, given its approximation and its exact form.
+func circular(rough, exact func(float64) float64) func(float64) float64 {
 	return func(angle float64) float64 {
 		if angle != angle {
 			return angle
@@ -158,14 +119,14 @@ func circular(rough func(float64) float64, exact func(sine, cosine wide) wide) f
 		if angle == 0 || math.Abs(angle) > angleMax {
 			return rough(angle)
 		}
-		return exact(wideSinCos(angle)).high
+		return exact(angle)
 	}
 }
 
 var (
-	sin = circular(math.Sin, func(sine, _ wide) wide { return sine })
-	cos = circular(math.Cos, func(_, cosine wide) wide { return cosine })
-	tan = circular(math.Tan, wide.over)
+	sin = circular(math.Sin, func(angle float64) float64 { return wideSin(angle, 0).high })
+	cos = circular(math.Cos, func(angle float64) float64 { return wideSin(angle, 1).high })
+	tan = circular(math.Tan, func(angle float64) float64 { return wideSin(angle, 0).over(wideSin(angle, 1)).high })
 )
 
 // direction improves a guess for the angle of the point (x, y), whose distance from the origin is about 1.
@@ -173,7 +134,7 @@ func direction(guess float64, y, x wide) float64 {
 	if !isOrdinary(guess) {
 		return guess
 	}
-	sine, cosine := wideSinCos(guess)
+	sine, cosine := wideSin(guess, 0), wideSin(guess, 1)
 	return guess + y.times(cosine).minus(x.times(sine)).high/x.times(cosine).plus(y.times(sine)).high
 }
 

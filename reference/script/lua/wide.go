@@ -16,6 +16,18 @@ func exactSum(a, b float64) wide {
 	return wide{sum, (a - (sum - part)) + (b - part)}
 }
 
+// orderedSum is a faster exactSum, for an a that is zero or at least as large as b.
+func orderedSum(a, b float64) wide {
+	sum := a + b
+	return wide{sum, b - (sum - a)}
+}
+
+// exactProduct returns a * b without rounding.
+func exactProduct(a, b float64) wide {
+	product := float64(a * b)
+	return wide{product, math.FMA(a, b, -product)}
+}
+
 func (a wide) plus(b wide) wide {
 	sum := exactSum(a.high, b.high)
 	return exactSum(sum.high, sum.low+(a.low+b.low))
@@ -24,8 +36,8 @@ func (a wide) plus(b wide) wide {
 func (a wide) minus(b wide) wide { return a.plus(wide{-b.high, -b.low}) }
 
 func (a wide) times(b wide) wide {
-	product := float64(a.high * b.high)
-	return exactSum(product, math.FMA(a.high, b.high, -product)+(float64(a.high*b.low)+float64(a.low*b.high)))
+	product := exactProduct(a.high, b.high)
+	return orderedSum(product.high, product.low+(float64(a.high*b.low)+float64(a.low*b.high)))
 }
 
 func (a wide) over(b wide) wide {
