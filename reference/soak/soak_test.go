@@ -2,6 +2,7 @@ package soak
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -129,10 +130,7 @@ func playRound(t *testing.T, s stage, what event) (done string, err error) {
 		}
 		counts = append(counts, p.String())
 	}
-	if err == nil {
-		err = app.problem()
-	}
-	if err == nil {
+	if err = errors.Join(app.problem(), err); err == nil {
 		err = isEmpty(ctx, client)
 	}
 	if cause := context.Cause(ctx); err != nil && cause != nil {
