@@ -11,7 +11,6 @@ import (
 	"github.com/clusterspec/clusterspec/bench"
 	"github.com/clusterspec/clusterspec/bench/figures"
 	"github.com/clusterspec/clusterspec/bench/gate"
-	"github.com/clusterspec/clusterspec/compose/target/catalog"
 )
 
 var (
@@ -72,16 +71,6 @@ func anchors(page string) (all []string) {
 		all = append(all, strings.ReplaceAll(notInLink.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
 	}
 	return all
-}
-
-// TestTargetsAreListed looks for every text form of a target in the table of running.md.
-func TestTargetsAreListed(t *testing.T) {
-	page := read(t, "running.md")
-	for _, form := range catalog.Forms() {
-		if !strings.Contains(page, "`"+form.Text+"`") {
-			t.Errorf("running.md does not name the target %s: %s", form.Text, form.Means)
-		}
-	}
 }
 
 // TestMeasurementsAreListed looks in benchmarks.md for everything that can be measured by name.

@@ -1,12 +1,10 @@
 package steps
 
-import (
-	"strings"
-)
+import "strings"
 
 // request sends a command that a step names. A primary refuses SAVE and BGSAVE while it writes a snapshot for a
-// replica, and Redis notices the end of that only some time after the replica is in sync. So they are sent again, unless
-// the scenario has itself begun a save.
+// replica, and Redis notices the end of that only some time after the replica is in sync. So they are sent again,
+// unless the scenario has itself begun a save.
 func (c *client) request(m *member, args ...string) (wireValue, error) {
 	name := strings.ToUpper(args[0])
 	if name != "SAVE" && name != "BGSAVE" || c.w.beganSave {

@@ -13,6 +13,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/messages"
+	"github.com/clusterspec/clusterspec/reports/result"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
@@ -47,8 +48,7 @@ func Run(version string) *cobra.Command {
 			"Without --target: the reference, redis-server if it is on PATH, and Redis in containers if a Docker " +
 			"engine answers.\n\nTargets:\n" + targetHelp() +
 			"\nA file " + SettingsFile + " in this folder is read as well: flags of this command, each as a key.\n" +
-			"\nExit codes: 0 as declared, 1 unexpected results, 2 inconclusive, 3 the harness or a target broke, 4 " +
-			"usage, 5 nothing ran.",
+			"\nExit codes:" + exitHelp(),
 		Example: "  clusterspec run\n  clusterspec run --target redis-server --target 'exec:./my-server --port " +
 			"{port} --dir {dir}'\n" +
 			"  clusterspec run --target redis-server --id redirection/moved --level must",
@@ -107,6 +107,13 @@ func targetHelp() string {
 	text := ""
 	for _, form := range catalog.Forms() {
 		text += fmt.Sprintf("  %-22s %s\n", form.Text, form.Means)
+	}
+	return text
+}
+
+func exitHelp() (text string) {
+	for code, meaning := range result.ExitMeanings() {
+		text += fmt.Sprintf("\n  %d  %s", code, meaning)
 	}
 	return text
 }

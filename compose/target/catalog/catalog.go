@@ -31,7 +31,7 @@ func Forms() []Form {
 	return []Form{
 		{"reference", "the reference cluster, inside this process", embedded.Spec, parseEmbedded},
 		{"reference:OPTION=VALUE",
-			"the same with settings for its nodes, such as defect=ask-for-moved; several with blanks between them",
+			"the same with options for its nodes, such as defect=ask-for-moved; separate several by spaces",
 			embedded.Spec + ":", parseConfigured},
 		{"redis-server", "redis-server on PATH", "redis-server", parseProgram},
 		{"valkey-server", "valkey-server on PATH", "valkey-server", parseProgram},
@@ -40,9 +40,9 @@ func Forms() []Form {
 		{"docker:IMAGE", "any image whose server takes redis-server's arguments; docker:packed is redis-server on PATH",
 			"docker:", parseImage},
 		{"addr:HOST:PORT,...",
-			"a cluster that already runs; its other nodes are found; addr:rediss://USER:PASSWORD@HOST:PORT by TLS",
+			"a running cluster, of which one node is enough; with TLS: addr:rediss://USER:PASSWORD@HOST:PORT",
 			addresses, parseAddresses},
-		{"mix:TARGET+TARGET...", "one cluster whose nodes are of these kinds in turn; a + inside of one is doubled",
+		{"mix:TARGET+TARGET...", "one cluster whose nodes are of these kinds in turn; double a + within a target",
 			mixed.Prefix, parseMix},
 	}
 }
