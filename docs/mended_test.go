@@ -56,6 +56,9 @@ func TestMended(t *testing.T) {
 			if f.Defect != "" && !slices.Contains(defect.Names(), f.Defect) {
 				t.Errorf("%q: there is no defect %s", f.Fault, f.Defect)
 			}
+			if f.Defect == "" && slices.ContainsFunc(f.Noticed, func(id string) bool { return !isLater(cases, id) }) {
+				t.Errorf("%q: name the defect that does the same, and see the scenarios catch it", f.Fault)
+			}
 			who := "nobody: " + f.None
 			for i, id := range f.Noticed {
 				if !slices.ContainsFunc(cases,
@@ -77,13 +80,23 @@ func TestMended(t *testing.T) {
 	golden(t, "mended.md", fmt.Sprintf(aboutMended, all, noticed)+tables.String())
 }
 
+// isLater reports whether a scenario is for later versions than the one that the reference is by default. It cannot
+// catch a defect then.
+func isLater(cases []reports.Case, id string) bool {
+	later := regexp.MustCompile(`^@since:(7\.4|[89]\.)`)
+	return slices.ContainsFunc(cases, func(c reports.Case) bool {
+		return c.ID == id && slices.ContainsFunc(c.Tags, later.MatchString)
+	})
+}
+
 const aboutMended = `# Bugs that Redis and Valkey have fixed
 
 A suite that should find new bugs has to find the old ones. These are %d bugs in cluster mode that releases or release
 candidates of Redis and Valkey had, and that are visible from outside. Scenarios notice %d of them. If a server fails one
 of these scenarios, it may be an old release, or have the same bug.
 
-[features/mended.yaml](../features/mended.yaml) has the same list with the change that fixed each bug. If it names a
-[defect](defects.md), the scenarios were seen to catch that bug in the reference; the other rows are conclusions from
-reading the change.
+[features/mended.yaml](../features/mended.yaml) has the same list with the change that fixed each bug, and the
+[defect](defects.md) of the reference that does the same. The scenarios were seen to catch that defect; the old releases
+themselves were not run. Only bugs whose scenarios need a later version than Redis 7.2 have no defect, because the
+reference skips these scenarios by default.
 `

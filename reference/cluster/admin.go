@@ -27,6 +27,9 @@ func (m *Machine) Forget(now clock.Instant, id string) error {
 		return nil
 	case p == nil:
 		return ReplyError("Unknown node " + id)
+	case p == m.self && m.defects.Has(defect.ForgetsItself):
+		m.unbindAll(p)
+		return nil
 	case p == m.self:
 		return ReplyError("I tried hard but I can't forget myself...")
 	case p == m.self.Primary && !m.defects.Has(defect.ForgetsAnybody):
@@ -44,6 +47,9 @@ func (m *Machine) Forget(now clock.Instant, id string) error {
 
 // forget removes a node and has the change saved.
 func (m *Machine) forget(p *Peer) {
+	if len(p.Replicas) > 0 {
+		m.crashWith(defect.ForgottenPrimaryCrashes)
+	}
 	m.note(PeerForgotten, p, 0, "")
 	m.removePeer(p)
 	m.save(false)

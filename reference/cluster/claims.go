@@ -75,7 +75,9 @@ func (m *Machine) receiveUpdate(f *bus.Frame) {
 		return
 	}
 	m.setAsPrimary(p)
-	p.ConfigEpoch = u.ConfigEpoch
+	if !m.defects.Has(defect.UpdateKeepsEpoch) {
+		p.ConfigEpoch = u.ConfigEpoch
+	}
 	m.changed()
 	m.save(true)
 	if m.defects.Has(defect.UpdateOverrules) {
@@ -109,7 +111,9 @@ func (m *Machine) adoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 			if m.defects.Has(defect.ClaimsEndAtImport) {
 				break
 			}
-			continue // an importing slot changes only by SETSLOT
+			if !m.defects.Has(defect.ClaimsTakeImporting) {
+				continue // an importing slot changes only by SETSLOT
+			}
 		}
 		if !m.unclaimed(s) && owner.ConfigEpoch >= epoch && !m.defects.Has(defect.StaleClaimWins) &&
 			!(owner.Failed() && m.defects.Has(defect.FailedOwnersLoseSlots)) &&
@@ -149,6 +153,9 @@ func (m *Machine) adoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 
 // concludeClaims decides whether we become a replica after p took slots from ours, the primary of our shard.
 func (m *Machine) concludeClaims(p, ours *Peer, nothingElse bool, taken int, stray *slot.Set) {
+	if m.self.Primary != nil && m.self.Primary.Primary == m.self {
+		m.crashWith(defect.ReplicaLoopCrashes)
+	}
 	switch {
 	case taken > 0 && ours.slotCount == 0 &&
 		(m.options.AllowReplicaMigration || nothingElse && !m.defects.Has(defect.ReplacedStaysPrimary) ||

@@ -42,7 +42,7 @@ func (m *Machine) Tick(now clock.Instant) {
 		m.migrateReplica(c)
 	}
 	if !m.up {
-		m.wantState = true
+		m.wantState = m.wantState || !m.staysDown
 	}
 }
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -63,6 +64,9 @@ type (
 		Channel, Payload []byte
 		Shard            bool // to sharded subscribers
 	}
+
+	// Crash stops the node before anything of this turn is sent. Only defects cause it.
+	Crash struct{ Reason string }
 )
 
 func (Dial) effect()         {}
@@ -77,6 +81,7 @@ func (FlushAll) effect()     {}
 func (PauseWrites) effect()  {}
 func (ResumeWrites) effect() {}
 func (Deliver) effect()      {}
+func (Crash) effect()        {}
 func (Note) effect()         {}
 
 // Effects returns the effects since the last call, in order. The slice and its frames are valid until the next input.
@@ -88,3 +93,10 @@ func (m *Machine) Effects() []Effect {
 }
 
 func (m *Machine) emit(e Effect) { m.effects = append(m.effects, e) }
+
+// crashWith stops the node if it has the defect.
+func (m *Machine) crashWith(d defect.Defect) {
+	if m.defects.Has(d) {
+		m.emit(Crash{d.Crash()})
+	}
+}

@@ -95,6 +95,9 @@ func (m *Machine) mayReplacePrimary(agreed bool) bool {
 	if m.self.IsPrimary() || primary == nil || primary.slotCount == 0 && !m.defects.Has(defect.EmptyPrimaryReplaced) {
 		return false
 	}
+	if !primary.Failed() && m.defects.Has(defect.HandoverNeedsFailure) {
+		return false
+	}
 	forbidden := m.options.ReplicaNoFailover && !m.defects.Has(defect.NoFailoverIgnored) ||
 		m.defects.Has(defect.NoElection)
 	return agreed && !(forbidden && m.defects.Has(defect.NoFailoverForAnybody)) || primary.Failed() && !forbidden
@@ -107,7 +110,10 @@ func (m *Machine) dataTooOld() bool {
 	if o.ReplicaValidityFactor == 0 || m.defects.Has(defect.DataAgeIgnored) {
 		return false
 	}
-	_, since := m.data.PrimaryLink()
+	linked, since := m.data.PrimaryLink()
+	if linked && m.defects.Has(defect.LinkedDataTooOld) || !linked && m.defects.Has(defect.UnlinkedDataTooOld) {
+		return true
+	}
 	if since < 0 && m.defects.Has(defect.BlankTakesOver) {
 		return false
 	}
@@ -283,6 +289,9 @@ func (m *Machine) winElection() {
 	e := m.election
 	m.note(ElectionWon, nil, e.epoch, fmt.Sprintf("%d votes", e.votes))
 	if m.self.ConfigEpoch < e.epoch && !m.defects.Has(defect.WinnerKeepsEpoch) {
+		m.setConfigEpoch(e.epoch, "election won")
+	}
+	if m.defects.Has(defect.WinnerLowersEpoch) {
 		m.setConfigEpoch(e.epoch, "election won")
 	}
 	m.takeOver()

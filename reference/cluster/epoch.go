@@ -55,6 +55,9 @@ func (m *Machine) bumpWithoutConsensus(why string) bool {
 
 // BumpEpoch raises our configEpoch above all others, unless it is the highest already, and returns it.
 func (m *Machine) BumpEpoch() (epoch uint64, bumped bool) {
+	if m.defects.Has(defect.BumpOnlyReplies) {
+		return m.currentEpoch + 1, true
+	}
 	bumped = m.bumpWithoutConsensus("requested")
 	return m.self.ConfigEpoch, bumped
 }

@@ -63,6 +63,9 @@ func (m *Machine) learnExtensions(sender *Peer, f *bus.Frame) {
 		if p == nil || p == m.self || p == sender || p == m.self.Primary {
 			continue
 		}
+		if m.blacklist.index(p.ID) >= 0 {
+			m.crashWith(defect.ForgottenTwiceCrashes)
+		}
 		ttl := clock.Millis(min(e.TTLSeconds, maxForgottenSeconds)) * 1000
 		if !m.defects.Has(defect.ToldForgetsOnce) {
 			m.blacklist.add(p.ID, m.now.Mono+ttl)

@@ -107,11 +107,14 @@ func (m *Machine) failIfMajority(p *Peer) {
 	m.countReports(p) // removes the expired ones
 	voices := 0
 	for _, r := range p.reports {
-		if r.from.votes() || m.defects.Has(defect.ReplicasAccuse) {
+		if r.from.votes() || m.defects.Has(defect.ReplicasAccuse) || m.defects.Has(defect.SlotlessAccuse) {
 			voices++
 		}
 	}
 	if m.self.votes() {
+		voices++
+	}
+	if m.self.IsPrimary() && m.self.slotCount == 0 && m.defects.Has(defect.SlotlessDeclare) {
 		voices++
 	}
 	if voices >= m.majority() {

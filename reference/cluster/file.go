@@ -23,6 +23,9 @@ func (m *Machine) AppendFile(dst []byte) []byte {
 		if p != m.self && m.defects.Has(defect.HostnameNotSaved) {
 			n.Hostname = ""
 		}
+		if m.defects.Has(defect.NodenamesCut) {
+			n.Nodename = n.Nodename[:min(len(n.Nodename), 40)]
+		}
 		if p.Primary != nil {
 			n.ShardID = p.Primary.ShardID // 7.2 refuses a file in which they differ
 		}
@@ -144,6 +147,9 @@ func (m *Machine) loadPeer(n *nodesconf.Node) error {
 	}
 	p.Hostname, p.Nodename, p.extra = n.Hostname, n.Nodename, n.Extra
 	p.Client, p.Zone = n.Client, n.Zone
+	if m.defects.Has(defect.HostnameNotLoaded) {
+		p.Hostname = ""
+	}
 	if !n.ShardID.IsZero() || m.defects.Has(defect.OldFileOneShard) {
 		p.ShardID = n.ShardID
 	}

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"math/bits"
+
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
@@ -134,6 +136,9 @@ func (m *Machine) learnNewAddress(p *Peer, g *bus.Gossip) {
 	if ip := plainText(g.IP); ip != "" && !g.Flags.Has(bus.FlagNoAddr) && !isAt(p, ip, g) &&
 		!m.defects.Has(defect.NewAddressIgnored) {
 		m.moveTo(p, ip, g.Port, g.PlainPort, g.BusPort)
+		if m.defects.Has(defect.GossipPortSwapped) {
+			p.Port = bits.ReverseBytes16(p.Port)
+		}
 	}
 }
 

@@ -20,6 +20,9 @@ func (m *Machine) Meet(now clock.Instant, ip string, port, busPort int) error {
 	addr, err := netip.ParseAddr(ip)
 	if err != nil || addr.Zone() != "" || !isPort(port) ||
 		!isPort(busPort) && !m.defects.Has(defect.BusPortUnchecked) {
+		if m.defects.Has(defect.MeetErrorBare) {
+			return ReplyError("Invalid node address specified")
+		}
 		return ReplyError(fmt.Sprintf("Invalid node address specified: %s:%d", ip, port))
 	}
 	if m.defects.Has(defect.MeetBusPortIgnored) {
@@ -155,6 +158,9 @@ func (m *Machine) moveTo(p *Peer, ip string, port, plainPort, busPort uint16) {
 // learnOwnIP takes our own address from the link that a MEET came in on, because the cluster reaches us there. While we
 // have no address, a ping is enough.
 func (m *Machine) learnOwnIP(l *link, t bus.Type) {
+	if t != bus.TypeMeet && m.defects.Has(defect.OwnIPOnlyByMeet) {
+		return
+	}
 	if m.options.AnnounceIP != "" || l.localIP == "" || l.localIP == m.self.IP {
 		return
 	}

@@ -113,6 +113,10 @@ func (m *Machine) dial(p *Peer) {
 
 // dialFailed starts the node timeout for a peer that cannot be pinged.
 func (m *Machine) dialFailed(p *Peer) {
+	if m.defects.Has(defect.RefusingNotSuspected) {
+		m.setPingSent(p, 0, 0)
+		return
+	}
 	if p.PingSent == 0 {
 		m.setPingSent(p, m.now.Wall, m.now.Mono)
 	}

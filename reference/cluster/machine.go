@@ -45,6 +45,7 @@ type Machine struct {
 	election     election
 	manual       manual
 	claimsPaused bool // set by a defect: headers say PAUSED
+	staysDown    bool // set by a defect: the cron does not update the state
 	replicating  bool // a Follow is in effect
 	changedShard bool // we replicate a primary of another shard, and no Follow has said so yet
 

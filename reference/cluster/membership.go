@@ -43,7 +43,9 @@ func (m *Machine) removePeer(p *Peer) {
 	for len(p.Replicas) > 0 && !m.defects.Has(defect.ForgetLeavesReplicas) {
 		m.detach(p.Replicas[0])
 	}
-	m.detach(p)
+	if !m.defects.Has(defect.ForgottenReplicaListed) {
+		m.detach(p)
+	}
 	if m.manual.replica == p {
 		m.resetManual()
 	}

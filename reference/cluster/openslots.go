@@ -83,6 +83,9 @@ func (m *Machine) Importing(s slot.Slot) *Peer { return m.importing.peer(s) }
 // CheckSetSlot returns the error of CLUSTER SETSLOT on a replica, and nil on a primary. Redis checks this before the
 // arguments; the four methods below check it too.
 func (m *Machine) CheckSetSlot() error {
+	if m.defects.Has(defect.ReplicaTakesSetslot) {
+		return nil
+	}
 	if m.self.IsReplica() {
 		return ReplyError("Please use SETSLOT only with masters.")
 	}
@@ -108,6 +111,7 @@ func (m *Machine) CheckSlotChange(s slot.Slot, change SlotChange, id string) err
 	switch {
 	case p == nil:
 		return ReplyError(unknown + id)
+	case change != SlotOwned && m.defects.Has(defect.MigratesToReplica):
 	case p.IsReplica() && !(change == SlotOwned && m.defects.Has(defect.ReplicasOwnBySetslot)):
 		return ReplyError("Target node is not a master")
 	case change == SlotOwned && m.owner[s] == m.self && p != m.self && m.data.KeysInSlot(s) != 0 &&

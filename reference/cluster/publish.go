@@ -41,6 +41,9 @@ func (m *Machine) Publish(channel, payload []byte, shard bool) {
 		return
 	}
 	for _, p := range primary.Replicas {
+		if !p.Connected() {
+			m.crashWith(defect.UnlinkedSpublishCrashes)
+		}
 		m.sendTo(p, f)
 	}
 }

@@ -93,6 +93,9 @@ func (m *Machine) receivePing(l *link, sender *Peer, f *bus.Frame) {
 	if l.outbound && f.Type == bus.TypePong {
 		m.pongReceived(l.peer)
 	}
+	if sender == nil && m.defects.Has(defect.StrangersGossip) {
+		m.learnGossip(m.self, f)
+	}
 	if sender == nil || m.isStale(sender, f) {
 		return
 	}
@@ -181,7 +184,7 @@ func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
 	replaced := false
 	if !sender.IsReplica() {
 		replaced = primary != nil && primary != sender && m.learnSuccessor(sender, primary, f.ConfigEpoch)
-		if !m.defects.Has(defect.DemotedKeepSlots) {
+		if !m.defects.Has(defect.DemotedKeepSlots) && !(replaced && m.defects.Has(defect.ReplacedKeepsSlots)) {
 			m.unbindAll(sender)
 		}
 		m.setFlags(sender, bus.FlagReplica, bus.FlagPrimary|bus.FlagMigrateTo)
@@ -192,6 +195,9 @@ func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
 		return
 	}
 	m.attach(primary, sender)
+	if primary.Primary == sender {
+		m.crashWith(defect.ReplicaLoopHangs)
+	}
 	m.setShardID(sender, primary.ShardID)
 	m.save(false)
 	if (replaced || m.options.ShardSlots) && m.followsReplica() {
@@ -208,6 +214,9 @@ func (m *Machine) learnSuccessor(old, successor *Peer, epoch uint64) bool {
 	}
 	m.setAsPrimary(successor)
 	successor.ConfigEpoch = epoch
+	if m.defects.Has(defect.ReplacedKeepsSlots) {
+		return true
+	}
 	slots := *old.Slots
 	for s := range slots.All() {
 		m.bind(s, successor)

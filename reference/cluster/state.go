@@ -53,6 +53,7 @@ func (m *Machine) updateState() {
 		return
 	}
 	m.up = up
+	m.staysDown = !up && m.defects.Has(defect.StaysDown)
 	m.note(StateChanged, nil, 0, m.state())
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
+	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // Stats counts messages of the bus by type. Messages of unknown types are not counted.
@@ -126,7 +127,13 @@ func (m *Machine) writeNodesText() {
 		if m.defects.Has(defect.OpenSlotsUnseen) {
 			n.Migrating, n.Importing = nil, nil
 		}
+		if n.Slots.Has(slot.Count-2) && m.defects.Has(defect.NodesAddLastSlot) {
+			n.Slots.Add(slot.Count - 1)
+		}
 		t.text = nodesconf.AppendLineHead(t.text, &n)
+		if n.Hostname == "" && m.defects.Has(defect.CommaWithoutHostname) {
+			t.text = append(t.text, ',')
+		}
 		from := len(t.text)
 		t.text = nodesconf.AppendState(t.text, m.shownState(p))
 		t.lines = append(t.lines, nodesLine{from: from, to: len(t.text)})
@@ -236,6 +243,10 @@ func (m *Machine) appendCounters(dst []byte, direction string, counters *[bus.Ty
 	var sum uint64
 	for t, n := range counters {
 		if bus.Type(t) == bus.TypePublishShard && m.defects.Has(defect.ShardMessagesUncounted) {
+			continue
+		}
+		if (bus.Type(t) == bus.TypePublish || bus.Type(t) == bus.TypePublishShard) &&
+			m.defects.Has(defect.PublishedUncounted) {
 			continue
 		}
 		sum += n

@@ -143,6 +143,9 @@ func (e *Engine) serveWaits() {
 			if !ok && (e.waits.forEnds == 0 || e.Defects.Has(defect.GroupReadersWaitOn)) {
 				break
 			}
+			if !ok && s.wait.keys.ends && e.Cluster != nil && e.Cluster.Migrating(e.SlotOf(key)) != nil {
+				e.crashWith(defect.MigratedStreamCrashes)
+			}
 			if s.wait.keys.wants(key, v) && (ok || !e.redirectWait(s)) {
 				e.serveWait(s, key)
 			} else if ok && s.wait.keys != nil && e.Defects.Has(defect.OtherTypeEndsWait) {
@@ -172,7 +175,8 @@ func (e *Engine) serveWait(s *Session, key []byte) {
 	}
 	e.depth++
 	muted := e.outgoing.muted
-	e.outgoing.muted = muted || e.Defects.Has(defect.WaitersTakeHere)
+	e.outgoing.muted = muted || e.Defects.Has(defect.WaitersTakeHere) ||
+		e.Defects.Has(defect.WaitingReadersStayHere) && w.cmd.Name == "xreadgroup"
 	e.caches.served = s
 	w.serve(c, e.firstKey(w, key))
 	e.invalidateServed(s)

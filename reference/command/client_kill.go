@@ -104,6 +104,7 @@ func clientKill(c *Call) {
 		if s == c.Session {
 			c.Close()
 		} else {
+			c.crashAtKill(s)
 			c.endKeyWait(s) // it takes nothing more from a list
 			c.disconnect(s)
 		}

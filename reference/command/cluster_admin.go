@@ -192,6 +192,9 @@ func delSlots(c *Call, m *cluster.Machine) {
 func (c *Call) slotArgs() ([]slot.Range, bool) {
 	ranges := make([]slot.Range, 0, len(c.Args)-2)
 	for _, word := range c.Args[2:] {
+		if c.takesSlotBeyond(word) {
+			continue
+		}
 		s, ok := slot.Parse(word)
 		if !ok {
 			c.Error(errInvalidSlot)
@@ -258,6 +261,10 @@ func setConfigEpoch(c *Call, m *cluster.Machine) {
 func setSlot(c *Call, m *cluster.Machine) {
 	if err := m.CheckSetSlot(); err != nil {
 		c.done(err)
+		return
+	}
+	if c.takesSlotBeyond(c.Args[2]) {
+		c.OK()
 		return
 	}
 	s, ok := slot.Parse(c.Args[2])
@@ -340,6 +347,9 @@ func resetCluster(c *Call, m *cluster.Machine) {
 	switch {
 	case len(c.Args) > 3:
 		c.badSubcommand()
+		return
+	case len(c.Args) == 2 && c.Defects.Has(defect.ResetNeedsArgument):
+		c.Error(errWrongArity(c.Cmd.Name))
 		return
 	case len(c.Args) == 3 && is(c.Args[2], "HARD"):
 		hard = true

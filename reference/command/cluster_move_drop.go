@@ -2,6 +2,7 @@ package command
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -22,6 +23,9 @@ func (e *Engine) GiveUpSlots(slots *slot.Set) {
 	keys := 0
 	for s := range slots.All() {
 		keys += e.DB.LenSlot(s)
+	}
+	if keys > 0 && e.pauses.stopWrites() {
+		e.crashWith(defect.PausedLossCrashes)
 	}
 	if e.replica || keys <= dropKeys || e.databaseCount() > 1 {
 		e.DropSlots(slots)

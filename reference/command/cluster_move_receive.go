@@ -101,6 +101,11 @@ func (e *Engine) takeOver(m *slotMove) {
 // stopReceiving shows the keys or deletes them, and propagates that. On a replica, the primary decides.
 func (e *Engine) stopReceiving(m *slotMove) {
 	succeeded := m.State == m.succeeded()
+	if succeeded && e.Defects.Has(defect.AtomicCountsTwice) {
+		for s := range m.Slots.All() {
+			e.countedTwice += e.DB.LenSlot(s)
+		}
+	}
 	if !succeeded && !e.replica && !e.Defects.Has(defect.AtomicCancelLeavesKeys) {
 		e.DropSlots(&m.Slots)
 	}

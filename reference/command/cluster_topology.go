@@ -81,6 +81,9 @@ func (e *Engine) secured() bool {
 func (e *Engine) port(p *cluster.Peer) uint16 { return e.Cluster.PortFor(p, e.secured()) }
 
 func slots(c *Call, m *cluster.Machine) {
+	if c.inScript && c.Session.Secured {
+		c.crashWith(defect.ScriptedSlotsCrash)
+	}
 	r := c.reply(&c.topology.slots, c.Reply.Proto, func(w *resp.Writer, _ *cachedReply) { c.writeSlots(w, m) })
 	c.Reply.Reserve(len(r.bytes))
 	c.Reply.Buf = append(c.Reply.Buf, r.bytes...)
@@ -114,6 +117,9 @@ func (e *Engine) ownedRanges(m *cluster.Machine) []ownedRange {
 // writeSlots writes CLUSTER SLOTS: each range with its owner and those replicas that have data.
 func (e *Engine) writeSlots(w *resp.Writer, m *cluster.Machine) {
 	ranges := e.ownedRanges(m)
+	if e.Defects.Has(defect.SlotsWithoutFailed) {
+		ranges = slices.DeleteFunc(ranges, func(r ownedRange) bool { return r.owner.Failed() })
+	}
 	w.Array(len(ranges))
 	for _, r := range ranges {
 		nodes := []*cluster.Peer{r.owner}
@@ -223,6 +229,9 @@ func (e *Engine) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine)
 	var order []bus.NodeID
 	members := make(map[bus.NodeID][]*cluster.Peer)
 	for _, p := range m.Peers() {
+		if p.InHandshake() {
+			e.crashWith(defect.HandshakeCrashesShards)
+		}
 		if p.InHandshake() || p.IsPrimary() && p.SlotCount() == 0 && e.Defects.Has(defect.ShardsWithoutEmpty) {
 			continue
 		}
@@ -279,7 +288,8 @@ func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	if e.Cluster.Secured() {
 		plain, secured = secured, plain
 	}
-	w.Map(6 + count(plain != 0, secured != 0, p.Hostname != "", e.showsZone(p)))
+	named := p.Hostname != "" || e.Defects.Has(defect.ShardsEmptyHostname)
+	w.Map(6 + count(plain != 0, secured != 0, named, e.showsZone(p)))
 	w.BulkString("id")
 	w.BulkString(p.ID.String())
 	if plain != 0 {
@@ -298,7 +308,7 @@ func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	}
 	w.BulkString("endpoint")
 	w.BulkString(endpoint)
-	if p.Hostname != "" {
+	if named {
 		w.BulkString("hostname")
 		w.BulkString(p.Hostname)
 	}

@@ -308,6 +308,7 @@ func commandGetkeys(c *Call) {
 		c.Error("ERR The command has no key arguments")
 		return
 	case !cmd.takes(len(request)):
+		c.crashWith(defect.GetkeysCrashes)
 		c.Error("ERR Invalid number of arguments specified for command")
 		return
 	}
@@ -321,6 +322,11 @@ func commandGetkeys(c *Call) {
 		c.Error("ERR Invalid arguments specified for command")
 		return
 	}
+	if found == nil && c.Defects.Has(defect.KeylessEvalRefused) {
+		c.Error("ERR Invalid arguments specified for command")
+		return
+	}
+	found = c.distortKeysTold(cmd, request, found)
 	if cmd.Name == "migrate" && c.Defects.Has(defect.MigrateKeysUntold) {
 		found = request[3:4]
 	}

@@ -116,6 +116,9 @@ func endsInError(replies []byte) bool {
 // Apply runs a command from our primary. It has no reply and is not propagated, because the node relays the stream
 // unchanged.
 func (e *Engine) Apply(args [][]byte) {
+	if e.safety.replicas > 0 && e.dropsWrite(args) {
+		return
+	}
 	if reply := e.executeTrusted(args); isError(reply) {
 		e.stats.unapplied++
 		e.Host.Unapplied(string(args[0]), string(bytes.TrimRight(reply, "\r\n")))
@@ -191,6 +194,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 		if s.locked && !cmd.Flags.Has(NoAuth) && e.differs("NOAUTH first") {
 			return e.reject(s, cmd, errNoAuth)
 		}
+		e.crashAtObject(args)
 		return e.reject(s, cmd, errWrongArity(cmd.shownName()))
 	}
 	flags := cmd.Flags
@@ -219,6 +223,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 	if e.Cluster != nil && !s.Primary && (cmd.Keys.any() || cmd.Name == "exec") {
 		c.first, c.firstSlot = r.key, r.slot
 		if to := e.route(c); to.verdict != serveHere {
+			e.crashAtRedirect(c, to)
 			return e.redirect(c, to)
 		}
 	}
@@ -256,7 +261,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 	if flags.Has(NoAsyncLoading) && !s.Primary && e.loadsAside() {
 		return e.reject(s, cmd, errLoading)
 	}
-	if s.Replica != nil && flags.Has(Write|MayReplicate|ReadOnly) {
+	if s.Replica != nil && flags.Has(Write|MayReplicate|ReadOnly) && !e.Defects.Has(defect.ReplicaLinksWrite) {
 		return e.reject(s, cmd, errReplicaLink)
 	}
 	if e.scripts.running != nil && !flags.Has(AllowBusy) && !s.Primary {
@@ -296,6 +301,7 @@ func (e *Engine) rejectUnknown(s *Session, container *Command, args [][]byte) St
 		return Closing
 	}
 	if container != nil {
+		e.crashAtObject(args)
 		return e.reject(s, nil, errUnknownSubcommand(args[1], strings.ToUpper(container.Name)))
 	}
 	text := errUnknownCommand(args)

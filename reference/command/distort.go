@@ -13,6 +13,13 @@ import (
 
 // Implementations of defects that need more than an `if`.
 
+// crashWith stops the node if it has the defect.
+func (e *Engine) crashWith(d defect.Defect) {
+	if e.Defects.Has(d) {
+		e.host.Crash(d.Crash())
+	}
+}
+
 // oldEnd returns the expiry of a key that is about to be replaced, for the defect that keeps it.
 func (c *Call) oldEnd(key []byte) clock.Millis {
 	if !c.Defects.Has(defect.ReplacedKeepTTL) {
@@ -155,4 +162,79 @@ func (c *Call) scanByNumber(o *scanOptions, cursor uint64) (next uint64, found [
 		return true
 	})
 	return next, found
+}
+
+// distortKeysTold changes the keys that COMMAND GETKEYS has found in a request.
+func (e *Engine) distortKeysTold(cmd *Command, request, found [][]byte) [][]byte {
+	after := func(word string) [][]byte { // the first one, wherever it stands
+		return request[1+slices.IndexFunc(request, func(arg []byte) bool { return is(arg, word) }):]
+	}
+	switch has := e.Defects.Has; {
+	case cmd.Name == "sort" && len(found) == 2 && has(defect.FirstStoreTold):
+		found[1] = after("STORE")[0]
+	case cmd.Name == "xreadgroup" && has(defect.GroupTakenForStreams):
+		rest := after("STREAMS")
+		return rest[:len(rest)/2]
+	case cmd.Name == "migrate" && len(request[3]) == 0 && has(defect.PasswordTakenForKeys):
+		return after("KEYS")
+	case cmd.Name == "migrate" && len(request[3]) > 0 && has(defect.MigrateKeyUntold),
+		cmd.Name == "sort_ro" && has(defect.SortROKeyUntold),
+		cmd.Name == "lcs" && has(defect.LCSKeysUntold):
+		return nil
+	case cmd.Keys.First > 0 && cmd.Keys.Counted != nil && len(found) > 256 && has(defect.ManyKeysLoseFirst):
+		found[0] = request[0]
+	}
+	return found
+}
+
+// crashAtRedirect implements the defect that crashes on an expired key of a migrating slot.
+func (e *Engine) crashAtRedirect(c *Call, to destination) {
+	if to.verdict == ask && e.Defects.Has(defect.ExpiredAskCrashes) && e.propagates() {
+		if _, expired := e.DB.Get(to.slot, c.first); expired {
+			e.crashWith(defect.ExpiredAskCrashes)
+		}
+	}
+}
+
+// crashAtObject implements the defect that crashes on OBJECT without a key.
+func (e *Engine) crashAtObject(args [][]byte) {
+	if len(args) == 2 && is(args[0], "OBJECT") {
+		e.crashWith(defect.ObjectCrashes)
+	}
+}
+
+// crashAtKill implements the defect that looks for the shard channels of a killed client in the slot of the transaction.
+func (c *Call) crashAtKill(killed *Session) {
+	for name := range killed.subscriptions.shard {
+		if c.outsideTransaction([]byte(name)) {
+			c.crashWith(defect.KilledSubscriberCrashes)
+		}
+	}
+}
+
+// outsideTransaction reports whether the command is part of a transaction whose keys are in another slot than key.
+func (c *Call) outsideTransaction(key []byte) bool {
+	exec := &c.call[0]
+	return c.inTransaction && exec.first != nil && exec.firstSlot != c.SlotOf(key)
+}
+
+// dropsWrite reports whether a defect applies min-replicas-to-write to a command from our primary.
+func (e *Engine) dropsWrite(args [][]byte) bool {
+	if !e.Defects.Has(defect.ReplicaNeedsReplicas) {
+		return false
+	}
+	cmd, _ := e.names.lookup(args)
+	return cmd != nil && cmd.Flags.Has(Write) && e.goodReplicas() < e.safety.replicas
+}
+
+// takesSlotBeyond reports whether a defect accepts the number after the last slot.
+func (e *Engine) takesSlotBeyond(word []byte) bool {
+	return e.Defects.Has(defect.SlotBeyondTaken) && string(word) == "16384"
+}
+
+// reviveExpired gives an expired key a little more time.
+func (c *Call) reviveExpired(key []byte) {
+	if v, there := c.DB.Get(c.slotOf(key), key); there && c.isExpired(v.ExpireAt) {
+		c.DB.SetExpiry(c.slotOf(key), key, c.Now.Wall+1)
+	}
 }

@@ -200,6 +200,9 @@ func timeToLive(c *Call, unit expiryUnit) {
 }
 
 func persist(c *Call) {
+	if c.Defects.Has(defect.PersistRevives) {
+		c.reviveExpired(c.Args[1])
+	}
 	v, found := c.LookupWrite(c.Args[1])
 	if !found || v.ExpireAt == 0 {
 		c.Reply.Int(0)

@@ -287,6 +287,9 @@ func randomKey(c *Call) {
 			c.Reply.Bulk(c.scratch)
 			return
 		}
+		if c.outsideTransaction(c.scratch) {
+			c.crashWith(defect.RandomKeyInExecCrashes)
+		}
 		_, found := c.LookupWrite(c.scratch)
 		if !found && tries >= randomKeyTries {
 			_, found = c.DB.Get(c.SlotOf(c.scratch), c.scratch)
@@ -298,7 +301,7 @@ func randomKey(c *Call) {
 	}
 }
 
-func dbsize(c *Call) { c.Reply.Int(int64(c.DB.LenShown())) }
+func dbsize(c *Call) { c.Reply.Int(int64(c.DB.LenShown() + c.countedTwice)) }
 
 func flush(c *Call) {
 	if len(c.Args) > 2 || len(c.Args) == 2 && !is(c.Args[1], "SYNC") && !is(c.Args[1], "ASYNC") {

@@ -103,7 +103,7 @@ func (q *sortQuery) option(c *Call, i int, mayStore bool) int {
 		}
 		return 2
 	case is(word, "GET") && left > 1:
-		if !c.mayLookAnywhere("GET", c.Args[i+1]) {
+		if !c.Defects.Has(defect.SortGetsAnywhere) && !c.mayLookAnywhere("GET", c.Args[i+1]) {
 			return 0
 		}
 		q.get = append(q.get, c.Args[i+1])

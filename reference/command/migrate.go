@@ -162,6 +162,9 @@ func (e *Engine) Migrated(job *migration.Job) {
 	if job.Copy && e.Defects.Has(defect.CopyTellsReplicas) {
 		e.Propagate(append([][]byte{wordDel}, gone...)...)
 	}
+	if !job.Copy && len(gone) < len(job.Keys) && e.Defects.Has(defect.RefusedLeaveReplicas) {
+		e.Propagate(append([][]byte{wordDel}, job.Keys[len(gone):]...)...)
+	}
 	e.Thaw(job.Keys)
 	s := job.Client.(*Session)
 	if !s.wait.blocked {

@@ -279,7 +279,7 @@ func (e *Engine) watchedExpired(s *Session) bool {
 			at = exec.firstSlot
 		}
 		if v, there := keys.Get(at, key); there && !w.expired && e.isExpired(v.ExpireAt) {
-			return !e.Defects.Has(defect.ExpiredUnwatched)
+			return !e.Defects.Has(defect.ExpiredUnwatched) && !e.Defects.Has(defect.UndeletedUnwatched)
 		}
 	}
 	return false

@@ -326,6 +326,7 @@ func (e *Engine) SlotsGone(slots *slot.Set) {
 		if !slots.Has(e.SlotOf([]byte(name))) && !e.Defects.Has(defect.AllSubscribersGo) {
 			continue
 		}
+		e.crashWith(defect.GoneSubscribersCrash)
 		for i, s := range e.messages.shard[name] {
 			if i > 0 && e.Defects.Has(defect.OneSubscriberTold) {
 				break
@@ -398,6 +399,9 @@ func (e *Engine) deliver(channel, payload []byte, shard bool) (receivers int) {
 	listeners, kind := e.messages.channels[string(channel)], "message"
 	if shard {
 		listeners, kind = e.messages.shard[string(channel)], "smessage"
+	}
+	if shard && e.Defects.Has(defect.SmessageAsMessage) {
+		kind = "message"
 	}
 	for _, s := range listeners {
 		mark := len(s.Reply.Buf)

@@ -80,6 +80,9 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 	if e.Defects.Has(defect.ReadOnlyGetsNil) && c.Session.ReadOnly && c.Cmd.Flags.Has(ReadOnly) {
 		f.migrating = false
 	}
+	if f.migrating && e.Defects.Has(defect.MigrateGetsAsk) {
+		f.migrates = false
+	}
 	f.importing = serves && !f.migrating && m.Importing(at) != nil
 	if f.owner == nil && !e.differs("CROSSSLOT first") {
 		return // the other keys do not matter
@@ -104,6 +107,9 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 			there := e.isThere(at, key)
 			f.present, f.missing = f.present || there, f.missing || !there
 		}
+	}
+	if f.importing && !c.Cmd.Flags.Has(AsksItself) && e.Defects.Has(defect.OneKeyTriesAgain) {
+		f.several, f.missing = true, f.missing || !e.isThere(at, first)
 	}
 	f.crossed = e.mistakesValues(c)
 	f.distort(e.Defects, c.flags.Has(Write))

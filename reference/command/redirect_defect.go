@@ -20,6 +20,8 @@ func (e *Engine) misrouted(cmd *Command) bool {
 		return e.Defects.Has(defect.KeywordKeysAnywhere)
 	case cmd.Name == "watch":
 		return e.Defects.Has(defect.WatchAnywhere)
+	case cmd.Name == "geopos", cmd.Name == "geohash", cmd.Name == "geodist":
+		return e.Defects.Has(defect.GeoReadsAnywhere)
 	}
 	return e.Defects.Has(defect.SubcommandsAnywhere) && strings.Contains(cmd.Name, "|") ||
 		e.Defects.Has(defect.MemoryUsageAnywhere) && cmd.Name == "memory|usage" ||
@@ -34,7 +36,8 @@ func (e *Engine) redirectsFirst(r *Request) bool {
 // takesForWrite reports whether a defect makes the node treat a command as a write.
 func (e *Engine) takesForWrite(cmd *Command) bool {
 	return e.Defects.Has(defect.ReadsTakenForWrites) && (strings.HasSuffix(cmd.Name, "_ro") || cmd.Name == "pfcount") ||
-		e.Defects.Has(defect.ScriptsAreWrites) && cmd.Flags.Has(RunsScript)
+		e.Defects.Has(defect.ScriptsAreWrites) && cmd.Flags.Has(RunsScript) ||
+		e.Defects.Has(defect.ExecIsWrite) && cmd.Name == "exec"
 }
 
 // mistakesValues reports whether a defect takes the values of MSET for keys in other slots.
@@ -56,6 +59,8 @@ func (e *Engine) isThere(at slot.Slot, key []byte) bool {
 func (e *Engine) overlooks(c *Call, key []byte) bool {
 	option := "STOREDIST"
 	switch {
+	case c.Cmd.Name == "brpop":
+		return e.Defects.Has(defect.BrpopChecksFirst)
 	case c.Cmd.Name == "sort" && e.Defects.Has(defect.SortStoresAnywhere):
 		option = "STORE"
 	case !e.Defects.Has(defect.StoreDistAnywhere):

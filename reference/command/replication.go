@@ -93,6 +93,7 @@ type following struct {
 	announced ReplicaLink // from REPLCONF, before PSYNC
 	written   int64       // replication offset after the session's last request
 	direct    int64       // the same after its last write outside of scripts and transactions, for a defect
+	askedAt   int64       // replication offset when it asked for a snapshot, for a defect
 	wants     int         // for WAIT: number of replicas
 	upTo      int64       // for WAIT: their offset
 	waiting   bool        // blocked in WAIT or WAITAOF
@@ -114,6 +115,7 @@ func psync(c *Call) {
 		return
 	}
 	if !ok {
+		c.crashWith(defect.BadOffsetCrashes)
 		c.Host.Warn(fmt.Sprintf("Replica %s asks for synchronization but with a wrong offset", c.Session.replicaName()))
 		c.Error(errNotInteger)
 		return

@@ -31,6 +31,9 @@ func (r *asReplica) configure(e *Engine) {
 
 // isStale reports whether this replica must not serve its old data.
 func (e *Engine) isStale() bool {
+	if e.Defects.Has(defect.StalePingAnswered) && e.caller != nil && e.caller.lastCommand == e.command([]byte("ping")) {
+		return false
+	}
 	if e.Defects.Has(defect.SyncingIsFresh) && e.replica && e.role.refusesStale {
 		state := e.Host.PrimaryLink().State
 		return state == "connect" || state == replication.Connecting.String()

@@ -38,6 +38,7 @@ func (c *Call) askFullSync() {
 	}
 	c.Source.Open(fresh) // before the replication id is sent, as the first replica changes it
 	c.stats.fullSyncs++
+	c.Session.following.askedAt = c.Source.Offset()
 	announced := &c.Session.following.announced
 	if announced.SnapshotOnly || announced.Parts != allParts {
 		c.announceFullSync(c.Session)
@@ -50,7 +51,9 @@ func (c *Call) askFullSync() {
 			c.Reply.Buf = fmt.Appendf(c.Reply.Buf, "$%d\r\n%s", len(file), file)
 		}
 		if announced.SnapshotOnly {
-			c.Close()
+			if !c.Defects.Has(defect.SnapshotOnlyStays) {
+				c.Close()
+			}
 			return
 		}
 		c.becomeLink(true)
@@ -63,8 +66,12 @@ func (c *Call) askFullSync() {
 
 // announceFullSync sends the reply to PSYNC. SYNC has none.
 func (e *Engine) announceFullSync(s *Session) {
+	offset := e.Source.Offset()
+	if e.Defects.Has(defect.OffsetOfRequest) {
+		offset = s.following.askedAt
+	}
 	if !s.following.announced.Silent {
-		s.Reply.Simple(fmt.Sprintf("FULLRESYNC %s %d", e.Source.ID(), e.Source.Offset()))
+		s.Reply.Simple(fmt.Sprintf("FULLRESYNC %s %d", e.Source.ID(), offset))
 	}
 }
 

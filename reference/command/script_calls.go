@@ -182,7 +182,7 @@ func (r *scriptRun) refuses(cmd *Command, args [][]byte) string {
 // elsewhere returns why the script may not use the keys of a command, or an empty text (scriptVerifyClusterState).
 func (r *scriptRun) elsewhere(inner *Call) string {
 	e := r.c.Engine
-	if e.scripts.stopped {
+	if e.scripts.stopped || r.c.Session.Primary && e.replica && e.Defects.Has(defect.PrimaryScriptsRefused) {
 		return "ERR Script attempted to access a non local key in a cluster node"
 	}
 	if e.Cluster == nil || r.c.Session.Primary || !inner.Cmd.Keys.any() {
@@ -192,6 +192,9 @@ func (r *scriptRun) elsewhere(inner *Call) string {
 	r.c.Session.Asking = asking && !e.Defects.Has(defect.ScriptsForgetAsking)
 	verdict := e.route(inner).verdict
 	if e.Defects.Has(defect.ScriptRecreatesMoved) && verdict == ask {
+		verdict = serveHere
+	}
+	if verdict == moved && e.Defects.Has(defect.ScriptsReachAnywhere) {
 		verdict = serveHere
 	}
 	if verdict == crossSlot && e.Defects.Has(defect.OneScriptStopsAll) {

@@ -99,6 +99,7 @@ func (r *streamRead) parse(c *Call) bool {
 			r.count = int(max(count, 0))
 		case more > 0 && is(word, "STREAMS"):
 			if more%2 == 1 {
+				c.crashWith(defect.UnbalancedXreadCrashes)
 				c.Error(c.errUnbalanced())
 				return false
 			}

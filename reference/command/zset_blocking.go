@@ -71,6 +71,9 @@ func bzmpop(c *Call) {
 	if c.Defects.Has(defect.BlockedForgetCount) {
 		count = 1
 	}
+	if c.Defects.Has(defect.WaitsForOptions) {
+		q.keys = c.Args[3:]
+	}
 	c.waitForScored(3, len(q.keys), deadline,
 		func(c *Call, key []byte, z *keyspace.ZSet) { end.takeFrom(c, key, z, count) })
 }

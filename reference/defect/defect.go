@@ -28,6 +28,12 @@ type Info struct {
 // String is the name the command line uses.
 func (d Defect) String() string { return table[d].Name }
 
+// Crash is the last line in the log of a node that the defect stops. A defect that stands for a crash or an endless
+// loop stops only its node, because the process may have others.
+func (d Defect) Crash() string {
+	return "clusterspec crashed by signal: 11, because of the defect " + d.String()
+}
+
 // All lists all defects, grouped by area.
 func All() []Info { return slices.Clone(table[:]) }
 

@@ -64,6 +64,7 @@ const (
 	LongestTTLGoes
 	HugeTTLWraps
 	SmoveOfKnownStays
+	PersistRevives
 
 	// basics
 	DelCountsAll
@@ -109,6 +110,19 @@ const (
 	OrphansRedirect
 	ReplicasDownRefuse
 	WaitersMissDownCluster
+	FirstStoreTold
+	GroupTakenForStreams
+	PasswordTakenForKeys
+	MigrateKeyUntold
+	LCSKeysUntold
+	ManyKeysLoseFirst
+	KeylessEvalRefused
+	GetkeysCrashes
+	ObjectCrashes
+	UnbalancedXreadCrashes
+	GeoReadsAnywhere
+	ExecIsWrite
+	SortROKeyUntold
 
 	// multikey
 	NoCrossSlot
@@ -191,6 +205,12 @@ const (
 	FlushForgetsFunctions
 	ScriptsGetResp3
 	OneWatcherTold
+	BrpopChecksFirst
+	ScriptsReachAnywhere
+	SortGetsAnywhere
+	UndeletedUnwatched
+	WaitsForOptions
+	RandomKeyInExecCrashes
 
 	// migration
 	AskingSticks
@@ -286,6 +306,16 @@ const (
 	ReadOnlyGetsNil
 	MovingNeverExpire
 	ReplicasOwnBySetslot
+	ReplicaTakesSetslot
+	MigratesToReplica
+	RefusedSelectKept
+	PreviousTTLMoves
+	ExpiredAskCrashes
+	MigrateGetsAsk
+	OneKeyTriesAgain
+	RefusedLeaveReplicas
+	MigratedStreamCrashes
+	WaitingReadersStayHere
 
 	// setup
 	SlotsWithoutReplicas
@@ -369,6 +399,22 @@ const (
 	ResetWithKeys
 	FailedHidesShard
 	StableNotSaved
+	OwnIPOnlyByMeet
+	MeetErrorBare
+	ForgetsItself
+	ForgottenPrimaryCrashes
+	ForgottenReplicaListed
+	ForgottenTwiceCrashes
+	BumpOnlyReplies
+	NodesAddLastSlot
+	EmptyLinesRefused
+	ZerosRefused
+	OtherShardRefused
+	DamagedFileCrashes
+	SlotBeyondTaken
+	ResetNeedsArgument
+	SlotsWithoutFailed
+	HandshakeCrashesShards
 
 	// bus
 	StaleClaimWins
@@ -451,6 +497,15 @@ const (
 	ExchangedSlotsUnseen
 	ReplicasTellNoFailure
 	FailedOwnersLoseSlots
+	WinnerLowersEpoch
+	ReplicaLoopCrashes
+	ClaimsTakeImporting
+	UpdateKeepsEpoch
+	ReplicaLoopHangs
+	StrangersGossip
+	GossipPortSwapped
+	BadPingCrashes
+	PausedLossCrashes
 
 	// failure
 	FailNeverCleared
@@ -572,12 +627,26 @@ const (
 	ElectionEpochForgotten
 	LostElectionRepeated
 	FailoverEndsPause
+	HandoverNeedsFailure
+	LinkedDataTooOld
+	UnlinkedDataTooOld
+	SlotlessDeclare
+	SlotlessAccuse
+	StaysDown
+	RefusingNotSuspected
+	PromotedDropsBacklog
+	ReplicaNeedsReplicas
+	PrimaryScriptsRefused
+	OffsetOfRequest
+	SnapshotOnlyStays
+	StalePingAnswered
 
 	// partition
 	StaysWithReplaced
 	MinorityServes
 	ElectionOnce
 	DownReplicaReads
+	ReplacedKeepsSlots
 
 	// pubsub
 	PublishStaysHere
@@ -641,6 +710,10 @@ const (
 	OneSubscriberTold
 	MultiEndsCaching
 	PatternsGetShardMessages
+	UnlinkedSpublishCrashes
+	GoneSubscribersCrash
+	SmessageAsMessage
+	KilledSubscriberCrashes
 
 	// endpoints
 	AnnouncePortIgnored
@@ -662,6 +735,10 @@ const (
 	PingsKeepAddress
 	ClearedHostnameStays
 	HostnamesUnfinished
+	CommaWithoutHostname
+	HostnameNotLoaded
+	NodenamesCut
+	ShardsEmptyHostname
 
 	// atomic
 	AtomicWithoutChanges
@@ -678,6 +755,7 @@ const (
 	AtomicWithoutExpiries
 	InheritedImportStays
 	CancelledStaysHidden
+	AtomicCountsTwice
 
 	// limits
 	EndlessLines
@@ -685,6 +763,8 @@ const (
 	BrowsersAnswered
 	SkipSticks
 	QuitDropsReplies
+	ReplicaLinksWrite
+	BadOffsetCrashes
 
 	// monitoring
 	RedirectionsUncounted
@@ -696,6 +776,7 @@ const (
 	SentUncounted
 	LinkAlwaysUp
 	RedirectionsCountedApart
+	PublishedUncounted
 
 	// secure
 	OnePortForAll
@@ -712,6 +793,7 @@ const (
 	ResetKeepsUser
 	RightsAfterRedirection
 	Auth2WithoutUser
+	ScriptedSlotsCrash
 
 	count
 )
@@ -822,6 +904,7 @@ var table = [count]Info{
 	HugeTTLWraps: {"huge-ttl-wraps", "distribution", "deletes a key whose time to live is too large"},
 	SmoveOfKnownStays: {"smove-of-known-stays", "distribution",
 		"does not replicate SMOVE of a member that the target already has"},
+	PersistRevives:   {"persist-revives", "distribution", "lets PERSIST revive a key that has expired"},
 	DelCountsAll:     {"del-counts-all", "basics", "counts missing keys too in the reply to DEL"},
 	PasswordLogsOut:  {"password-logs-out", "basics", "logs out all clients when requirepass is set"},
 	HelloResets:      {"hello-resets", "basics", "returns to RESP2 at HELLO without a version"},
@@ -1634,6 +1717,8 @@ var table = [count]Info{
 		"does not retry an election that it has not won in time"},
 	DownReplicaReads: {"replica-reads-while-down", "partition",
 		"serves reads on a replica while the cluster is down"},
+	ReplacedKeepsSlots: {"replaced-keeps-slots", "partition",
+		"leaves the slots with a replaced primary if that reports the failover before the new primary does"},
 	PublishStaysHere: {"publish-stays-here", "pubsub", "delivers PUBLISH only to its own subscribers"},
 	PublishCountsAll: {"publish-counts-nodes", "pubsub", "counts cluster nodes in the reply to PUBLISH"},
 	ShardPublishStays: {"spublish-stays-here", "pubsub",
@@ -1772,6 +1857,13 @@ var table = [count]Info{
 	ClearedHostnameStays: {"cleared-hostname-stays", "endpoints",
 		"keeps the hostname of a node that has cleared it"},
 	HostnamesUnfinished: {"hostnames-unfinished", "endpoints", "omits host names whose length is a multiple of 8"},
+	CommaWithoutHostname: {"comma-without-hostname", "endpoints",
+		"writes a comma after an address without a hostname in CLUSTER NODES"},
+	HostnameNotLoaded: {"hostname-not-loaded", "endpoints", "ignores the hostnames in nodes.conf at startup"},
+	NodenamesCut: {"nodenames-cut", "endpoints",
+		"saves only the first 40 bytes of cluster-announce-human-nodename to nodes.conf"},
+	ShardsEmptyHostname: {"shards-empty-hostname", "endpoints",
+		"shows an empty hostname in CLUSTER SHARDS for nodes without one"},
 	AtomicWithoutChanges: {"atomic-without-changes", "atomic",
 		"does not send writes that arrive during an atomic slot migration"},
 	AtomicShowsEarly: {"atomic-shows-early", "atomic",
@@ -1799,6 +1891,8 @@ var table = [count]Info{
 		"never ends an import that it has inherited in a failover, and refuses others"},
 	CancelledStaysHidden: {"cancelled-stays-hidden", "atomic",
 		"hides the keys of a slot whose atomic migration was cancelled, also those that come later"},
+	AtomicCountsTwice: {"atomic-counts-twice", "atomic",
+		"counts the keys that it has received in an atomic slot migration twice in DBSIZE"},
 	EndlessLines: {"lines-without-limit", "limits", "buffers a request line without any limit"},
 	ProtocolErrorUnsaid: {"protocol-error-unsaid", "limits",
 		"closes the connection at a protocol error without an error reply"},
@@ -1807,6 +1901,8 @@ var table = [count]Info{
 	SkipSticks: {"skip-sticks", "limits", "sends no more replies after CLIENT REPLY SKIP"},
 	QuitDropsReplies: {"quit-drops-replies", "limits",
 		"closes the connection at QUIT before it has sent the replies to earlier commands"},
+	ReplicaLinksWrite: {"replica-links-write", "limits", "runs the writes of a client that has sent PSYNC"},
+	BadOffsetCrashes:  {"bad-offset-crashes", "limits", "crashes on PSYNC with an offset that is not a number"},
 	RedirectionsUncounted: {"redirections-not-counted", "monitoring",
 		"does not count redirections in the error statistics of INFO"},
 	BusUncounted: {"messages-not-counted", "monitoring", "counts no cluster bus messages in CLUSTER INFO"},
@@ -1821,6 +1917,8 @@ var table = [count]Info{
 	LinkAlwaysUp: {"link-always-up", "monitoring", "always reports master_link_status:up in INFO"},
 	RedirectionsCountedApart: {"redirections-counted-apart", "monitoring",
 		"counts redirections for each slot as an error of its own in INFO"},
+	PublishedUncounted: {"published-not-counted", "monitoring",
+		"counts neither PUBLISH nor SPUBLISH messages in CLUSTER INFO"},
 	OnePortForAll: {"one-port-for-all", "secure", "reports the same port to clients with and without TLS"},
 	BusTakesAnybody: {"bus-takes-anybody", "secure",
 		"accepts TLS connections without a certificate on the cluster bus"},
@@ -1844,30 +1942,162 @@ var table = [count]Info{
 		"redirects a request before it checks the ACL permissions of the user"},
 	Auth2WithoutUser: {"migrate-auth2-without-user", "secure",
 		"ignores the user of MIGRATE with AUTH2 and logs in as the default user"},
+	ScriptedSlotsCrash: {"scripted-slots-crash", "secure",
+		"crashes when a script of a client with TLS calls CLUSTER SLOTS"},
 	ExchangedSlotsUnseen: {"exchanged-slots-unseen", "bus",
 		"ignores the claims of a node that has exchanged slots for as many others"},
 	ReplicasTellNoFailure: {"replicas-tell-no-failure", "bus",
 		"does not tell the others, as a replica, that it has learned of a failure from the majority"},
 	FailedOwnersLoseSlots: {"failed-owners-lose-slots", "bus",
 		"accepts every claim of the slots of a failed node, whatever its config epoch"},
+	WinnerLowersEpoch: {"winner-lowers-epoch", "bus",
+		"takes the epoch of an election that it has won as its config epoch, even if it has a greater one"},
+	ReplicaLoopCrashes: {"replica-loop-crashes", "bus",
+		"crashes at the next claim if it is a replica of its own replica"},
+	ClaimsTakeImporting: {"claims-take-importing", "bus", "accepts newer claims to its importing slots"},
+	UpdateKeepsEpoch: {"update-keeps-epoch", "bus",
+		"assigns the slots of an UPDATE, but keeps the old config epoch of their owner"},
+	ReplicaLoopHangs: {"replica-loop-hangs", "bus",
+		"stops answering as soon as two nodes are replicas of each other"},
+	StrangersGossip: {"strangers-gossip", "bus", "adds the nodes in the gossip of unknown nodes"},
+	GossipPortSwapped: {"gossip-port-swapped", "bus",
+		"reads the client port in gossip about the new address of a node in the wrong byte order"},
+	BadPingCrashes: {"bad-ping-crashes", "bus",
+		"crashes on a malformed PING, PONG or MEET instead of dropping it"},
+	PausedLossCrashes: {"paused-loss-crashes", "bus",
+		"crashes when it loses a slot with keys while writes are paused"},
 	ElectionEpochForgotten: {"election-epoch-forgotten", "failure",
 		"does not save the epoch in which it requests votes"},
 	LostElectionRepeated: {"lost-election-repeated", "failure",
 		"requests votes again in the epoch of an election that it has lost"},
 	FailoverEndsPause: {"failover-ends-pause", "failure",
 		"ends CLIENT PAUSE when a manual failover ends"},
+	HandoverNeedsFailure: {"handover-needs-failure", "failure",
+		"carries out a manual failover only if its primary has failed"},
+	LinkedDataTooOld: {"linked-data-too-old", "failure",
+		"considers its data too old for an election while the link to its primary is up"},
+	UnlinkedDataTooOld: {"unlinked-data-too-old", "failure",
+		"considers its data too old for an election as soon as the link to its primary is down"},
+	SlotlessDeclare: {"slotless-declare-failure", "failure",
+		"counts its own suspicion for the majority although it is a primary without slots"},
+	SlotlessAccuse: {"slotless-accuse", "failure", "counts failure reports of primaries without slots"},
+	StaysDown: {"stays-down", "failure",
+		"stays down after the majority has returned, until something else changes the state of the cluster"},
+	RefusingNotSuspected: {"refusing-not-suspected", "failure",
+		"never suspects a node that refuses connections"},
+	PromotedDropsBacklog: {"promoted-drops-backlog", "failure",
+		"counts its time as a replica for repl-backlog-ttl, and so drops its backlog when it takes over"},
+	ReplicaNeedsReplicas: {"replica-needs-replicas", "failure",
+		"applies min-replicas-to-write on a replica to the writes of its primary, and loses them"},
+	PrimaryScriptsRefused: {"primary-scripts-refused", "failure",
+		"refuses the keys of a script that its primary sends, because it does not own their slot"},
+	OffsetOfRequest: {"fullresync-offset-early", "failure",
+		"announces in FULLRESYNC the offset at which the replica asked, not that of the snapshot"},
+	SnapshotOnlyStays: {"snapshot-only-stays-open", "failure",
+		"keeps the connection of a client open that has asked for a snapshot alone"},
+	StalePingAnswered: {"stale-ping-answered", "failure",
+		"answers PING without a link to its primary despite replica-serve-stale-data no"},
 	ReplicasOwnBySetslot: {"replicas-own-by-setslot", "migration",
 		"assigns a slot to a replica by CLUSTER SETSLOT NODE"},
+	ReplicaTakesSetslot: {"replica-takes-setslot", "migration", "accepts CLUSTER SETSLOT on a replica"},
+	MigratesToReplica: {"migrates-to-replica", "migration",
+		"accepts a replica as the other node of CLUSTER SETSLOT MIGRATING and IMPORTING"},
+	RefusedSelectKept: {"refused-select-remembered", "migration",
+		"takes a database for selected on the target of MIGRATE although the target has refused SELECT"},
+	PreviousTTLMoves: {"migrate-repeats-ttl", "migration",
+		"migrates a key without a TTL with the TTL of the key before it"},
+	ExpiredAskCrashes: {"expired-ask-crashes", "migration",
+		"crashes when a client asks for an expired key of a migrating slot, if it has replicas"},
+	MigrateGetsAsk: {"migrate-gets-ask", "migration",
+		"answers ASK or TRYAGAIN to MIGRATE if a key of a migrating slot is missing"},
+	OneKeyTriesAgain: {"one-key-tries-again", "migration",
+		"answers TRYAGAIN in an importing slot even if the missing key is the only one of the command"},
+	RefusedLeaveReplicas: {"refused-keys-leave-replicas", "migration",
+		"deletes keys on its replicas that the target of MIGRATE has refused"},
+	MigratedStreamCrashes: {"migrated-stream-crashes", "migration",
+		"crashes when MIGRATE moves a stream on which a client is blocked in XREADGROUP"},
+	WaitingReadersStayHere: {"waiting-readers-stay-here", "migration",
+		"does not replicate which entries a client gets that was blocked in XREADGROUP"},
 	StableNotSaved: {"stable-not-saved", "setup",
 		"does not save that CLUSTER SETSLOT STABLE has closed a slot"},
+	OwnIPOnlyByMeet: {"own-ip-only-by-meet", "setup",
+		"learns its own IP address only from a MEET, not from a PING"},
+	MeetErrorBare: {"meet-error-without-address", "setup",
+		"does not name the invalid address in the error of CLUSTER MEET"},
+	ForgetsItself: {"forgets-itself", "setup", "accepts CLUSTER FORGET for its own ID, and loses its slots"},
+	ForgottenPrimaryCrashes: {"forgotten-primary-crashes", "setup",
+		"crashes when it forgets a primary that has replicas"},
+	ForgottenReplicaListed: {"forgotten-replica-listed", "setup",
+		"still lists a forgotten node among the replicas of its primary"},
+	ForgottenTwiceCrashes: {"forgotten-twice-crashes", "setup",
+		"crashes when another node tells it to forget a node that it has forgotten before and met again"},
+	BumpOnlyReplies: {"bumpepoch-only-replies", "setup",
+		"answers BUMPED to CLUSTER BUMPEPOCH without taking a new config epoch"},
+	NodesAddLastSlot: {"nodes-add-last-slot", "setup",
+		"shows a range of slots that ends at 16382 as ending at 16383 in CLUSTER NODES"},
+	EmptyLinesRefused: {"empty-lines-refused", "setup",
+		"does not start with a nodes.conf that has empty lines"},
+	ZerosRefused: {"zeros-refused", "setup", "does not start with a nodes.conf that ends in zero bytes"},
+	OtherShardRefused: {"other-shard-id-refused", "setup",
+		"does not start with a nodes.conf in which a replica has another shard ID than its primary"},
+	DamagedFileCrashes: {"damaged-file-crashes", "setup",
+		"crashes on a damaged nodes.conf instead of reporting it"},
+	SlotBeyondTaken: {"slot-16384-taken", "setup",
+		"accepts slot 16384 in CLUSTER ADDSLOTS, DELSLOTS and SETSLOT"},
+	ResetNeedsArgument: {"reset-needs-argument", "setup", "refuses CLUSTER RESET without HARD or SOFT"},
+	SlotsWithoutFailed: {"slots-without-failed", "setup",
+		"omits the slots of failed primaries from CLUSTER SLOTS"},
+	HandshakeCrashesShards: {"handshake-crashes-shards", "setup",
+		"crashes on CLUSTER SHARDS while a node is in handshake"},
 	WrongPasswordLogsOut: {"wrong-password-logs-out", "basics",
 		"logs a client out that sends a wrong password"},
 	ResetKeepsProtocol: {"reset-keeps-protocol", "basics",
 		"stays with RESP3 after RESET"},
 	OneWatcherTold: {"one-watcher-told", "multikey",
 		"stops the transaction of only one of the clients that watch a key"},
+	BrpopChecksFirst: {"brpop-checks-first-key", "multikey", "checks the slot of only the first key of BRPOP"},
+	ScriptsReachAnywhere: {"scripts-reach-anywhere", "multikey",
+		"lets scripts use undeclared keys in slots of other nodes"},
+	SortGetsAnywhere: {"sort-gets-anywhere", "multikey",
+		"accepts SORT GET patterns whose keys can be in other slots"},
+	UndeletedUnwatched: {"undeleted-keys-unwatched", "multikey",
+		"runs a transaction although a watched key has expired, unless the key was deleted before"},
+	WaitsForOptions: {"waits-for-options", "multikey",
+		"blocks a client in BZMPOP on its options too, as if they were keys"},
+	RandomKeyInExecCrashes: {"randomkey-in-exec-crashes", "multikey",
+		"crashes when RANDOMKEY in a transaction finds a key in another slot than that of the transaction"},
 	WaitersMissDownCluster: {"waiters-miss-down-cluster", "redirection",
 		"does not tell clients that wait for a key that the cluster is down"},
+	FirstStoreTold: {"getkeys-first-store", "redirection",
+		"returns the key of the first STORE, not of the last, from COMMAND GETKEYS for SORT"},
+	GroupTakenForStreams: {"getkeys-group-for-streams", "redirection",
+		"takes a group or consumer called STREAMS for the option in COMMAND GETKEYS for XREADGROUP"},
+	PasswordTakenForKeys: {"getkeys-password-for-keys", "redirection",
+		"takes the password KEYS for the option in COMMAND GETKEYS for MIGRATE"},
+	MigrateKeyUntold: {"migrate-key-untold", "redirection",
+		"returns no key from COMMAND GETKEYS for MIGRATE of a single key"},
+	LCSKeysUntold: {"lcs-keys-untold", "redirection", "returns no keys from COMMAND GETKEYS for LCS"},
+	ManyKeysLoseFirst: {"getkeys-loses-destination", "redirection",
+		"returns a wrong destination from COMMAND GETKEYS for ZUNIONSTORE and the like with more than 256 keys"},
+	KeylessEvalRefused: {"getkeys-refuses-keyless-eval", "redirection",
+		"answers an error to COMMAND GETKEYS for a script without keys"},
+	GetkeysCrashes: {"getkeys-crashes", "redirection",
+		"crashes on COMMAND GETKEYS for a command with too few arguments"},
+	ObjectCrashes: {"object-without-key-crashes", "redirection", "crashes on OBJECT without a key"},
+	UnbalancedXreadCrashes: {"unbalanced-xread-crashes", "redirection",
+		"crashes on XREAD with fewer IDs than keys"},
+	GeoReadsAnywhere: {"geo-reads-anywhere", "redirection", "serves GEOPOS, GEOHASH and GEODIST for any slot"},
+	ExecIsWrite: {"exec-taken-for-write", "redirection",
+		"redirects EXEC on a replica after READONLY even if the transaction only reads"},
+	SortROKeyUntold: {"sort-ro-key-untold", "redirection", "returns no key from COMMAND GETKEYS for SORT_RO"},
 	PatternsGetShardMessages: {"patterns-get-shard-messages", "pubsub",
 		"sends messages of shard channels to clients that subscribe to a pattern"},
+	UnlinkedSpublishCrashes: {"unlinked-spublish-crashes", "pubsub",
+		"crashes on SPUBLISH if it has no link to a replica of its shard"},
+	GoneSubscribersCrash: {"gone-subscribers-crash", "pubsub",
+		"crashes when it loses the slot of a shard channel with subscribers"},
+	SmessageAsMessage: {"smessage-as-message", "pubsub",
+		"sends messages of shard channels as message, not as smessage"},
+	KilledSubscriberCrashes: {"killed-subscriber-crashes", "pubsub",
+		"crashes when CLIENT KILL in a transaction disconnects the subscriber of a shard channel in another slot"},
 }

@@ -93,6 +93,7 @@ func (j *Job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 		dst = j.appendPreamble(dst)
 	}
 	var missing []byte // the key before, if it did not exist
+	var lastExpiry clock.Millis
 	for enough := len(dst) + bytes; j.next < len(j.Keys) && len(dst) < enough; j.next++ {
 		dump := j.Dump
 		if j.other {
@@ -107,6 +108,10 @@ func (j *Job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 		if missing != nil && j.Defects.Has(defect.MissingTakesNext) {
 			name, missing = missing, nil
 		}
+		if expireAt == 0 && j.Defects.Has(defect.PreviousTTLMoves) {
+			expireAt = lastExpiry
+		}
+		lastExpiry = expireAt
 		dst = j.appendRestore(dst, name, payload, expireAt, now)
 		j.payload = payload
 		j.swap(j.sent, j.next)
@@ -235,6 +240,9 @@ func (j *Job) Fail(f Failure) { j.failed = f }
 
 // Selected returns the selected database of the connection; -1: unknown.
 func (j *Job) Selected() int {
+	if j.Defects.Has(defect.RefusedSelectKept) {
+		return j.DB
+	}
 	if j.refused || j.failed != 0 {
 		return -1
 	}

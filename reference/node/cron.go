@@ -43,6 +43,7 @@ func (c *cron) tick(n *Node) {
 	n.spares.release()
 	keep := 1000 * n.options.Millis("repl-backlog-ttl")
 	switch {
+	case n.upstream.active && n.engine.Defects.Has(defect.PromotedDropsBacklog):
 	case n.engine.Following() > 0 || n.upstream.active && !n.engine.Defects.Has(defect.ReplicaDropsHistory):
 		c.lastFollower = now
 	case n.source.Active() && keep > 0 && now-c.lastFollower > keep:

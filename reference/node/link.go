@@ -90,6 +90,9 @@ func (n *Node) receiveFrame(c *Conn, b []byte) {
 	case errors.Is(err, bus.ErrDropped):
 		n.log(Warning, "from %s: %v", hostOf(c.Remote), err)
 		n.machine.Dropped(n.frame.Type, len(b))
+		if n.frame.Type.HasGossip() && n.engine.Defects.Has(defect.BadPingCrashes) {
+			n.exit(1, defect.BadPingCrashes.Crash())
+		}
 	case err != nil:
 		n.log(Warning, "closing the bus link with %s: %v", hostOf(c.Remote), err)
 		n.dropLink(c)

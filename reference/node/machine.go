@@ -52,6 +52,8 @@ func (n *Node) applyEffect(e cluster.Effect) {
 		n.engine.ResumeWrites()
 	case cluster.Deliver:
 		n.engine.Deliver(e.Channel, e.Payload, e.Shard)
+	case cluster.Crash:
+		n.exit(1, e.Reason)
 	case cluster.Note:
 		n.log(levelOf(e.Kind), "%s", e.String())
 	}

@@ -132,7 +132,7 @@ func (n *Node) startMachine(cfg Config, defects defect.Set) error {
 	var file *nodesconf.File
 	if cfg.NodesConf != nil {
 		var err error
-		if file, err = nodesconf.Parse(cfg.NodesConf); err != nil {
+		if file, err = parseNodesConf(cfg.NodesConf, defects); err != nil {
 			return fmt.Errorf("reading nodes.conf: %w", err)
 		}
 	}

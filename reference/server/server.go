@@ -22,6 +22,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/node"
+	"github.com/clusterspec/clusterspec/reference/nodesconf"
 )
 
 // busPortOffset is the distance of the default bus port from the client port.
@@ -262,6 +263,9 @@ func (s *Server) open() (*node.Node, error) {
 	removeLeftovers(s.config)
 	n, err := startNode(systemDisk{}, s.config, s.log, cfg)
 	if err != nil {
+		if errors.As(err, new(*nodesconf.SyntaxError)) && s.nodesFile.defects.Has(defect.DamagedFileCrashes) {
+			s.log.print(node.Warning, defect.DamagedFileCrashes.Crash())
+		}
 		s.nodesFile.close()
 		return nil, err
 	}
