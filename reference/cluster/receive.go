@@ -194,10 +194,10 @@ func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
 	if primary == nil || primary == sender || sender.Primary == primary {
 		return
 	}
-	m.attach(primary, sender)
 	if primary.Primary == sender {
 		m.crashWith(defect.ReplicaLoopHangs)
 	}
+	m.attach(primary, sender)
 	m.setShardID(sender, primary.ShardID)
 	m.save(false)
 	if (replaced || m.options.ShardSlots) && m.followsReplica() {

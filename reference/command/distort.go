@@ -203,7 +203,7 @@ func (e *Engine) crashAtObject(args [][]byte) {
 	}
 }
 
-// crashAtKill implements the defect that looks for the shard channels of a killed client in the slot of the transaction.
+// crashAtKill implements the defect that crashes on a killed subscriber of another slot.
 func (c *Call) crashAtKill(killed *Session) {
 	for name := range killed.subscriptions.shard {
 		if c.outsideTransaction([]byte(name)) {
