@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,25 +26,10 @@ import (
 )
 
 func main() {
-	if name := filepath.Base(os.Args[0]); slices.Contains(serverNames, name) {
-		os.Exit(runServer(name, os.Args[1:]))
+	if code, ran := referencecli.RunAsServer(os.Args); ran {
+		os.Exit(code)
 	}
 	os.Exit(run(os.Args[1:]))
-}
-
-// serverNames are the program names with which this program starts a node, for scripts that use them.
-var serverNames = []string{"redis-server", "valkey-server"}
-
-// runServer starts a node with redis-server's command line, and returns the exit code.
-func runServer(name string, args []string) int {
-	cmd := referencecli.Node()
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
-	cmd.SetArgs(args)
-	if err := cmd.Execute(); err != nil {
-		fmt.Fprintf(os.Stderr, "%s: %v\n", name, err)
-		return 1
-	}
-	return 0
 }
 
 // run runs a command line and returns the exit code.

@@ -10,6 +10,9 @@ import (
 )
 
 func main() {
+	if code, ran := cli.RunAsServer(os.Args); ran {
+		os.Exit(code)
+	}
 	if err := cli.Root().Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "clusterspec-reference:", err)
 		os.Exit(1)
