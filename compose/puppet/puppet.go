@@ -1,5 +1,6 @@
 // Package puppet simulates a node on the cluster bus that claims whatever a test tells it to, true or false. It answers
-// pings, logs every frame, and votes if allowed to. It can also play the primary of a replica, and serves no clients.
+// pings, logs every frame, and votes if allowed to. It can also play the primary of a replica or the target of
+// MIGRATE, and serves no clients.
 package puppet
 
 import (
@@ -42,6 +43,7 @@ type Puppet struct {
 	closed   bool
 
 	primary primary
+	target  target
 }
 
 // New makes a puppet that is a primary without slots, on a free port.
@@ -260,7 +262,11 @@ func (p *Puppet) serve(link net.Conn) {
 		f, err := in.Frame()
 		var other *bus.NoFrame
 		if errors.As(err, &other) && first {
-			p.serveReplica(link, in.Rest())
+			if p.isTarget() {
+				p.serveSource(link, in.Rest())
+			} else {
+				p.serveReplica(link, in.Rest())
+			}
 			return
 		}
 		first = false

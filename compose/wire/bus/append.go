@@ -2,6 +2,7 @@ package bus
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
@@ -70,10 +71,34 @@ func Extension(kind uint16, text string) []byte {
 	return b
 }
 
+// Types of extensions.
+const (
+	ExtensionHostname  = 0
+	extensionForgotten = 2
+	ExtensionShardID   = 3
+)
+
+// Extend adds an extension to a ping, pong or meet. It pads the data with zeros.
+func (f *Frame) Extend(kind uint16, data []byte) {
+	const head, align = 8, 8
+	b := make([]byte, (head+len(data)+align-1)/align*align)
+	binary.BigEndian.PutUint32(b, uint32(len(b)))
+	binary.BigEndian.PutUint16(b[4:], kind)
+	copy(b[head:], data)
+	f.Message |= MessageExtends
+	f.Extensions++
+	f.Payload = slices.Concat(f.Payload, b)
+}
+
+// Forget adds an extension that tells the receiver to forget a node for some time.
+func (f *Frame) Forget(id string, seconds uint64) {
+	f.Extend(extensionForgotten, binary.BigEndian.AppendUint64([]byte(id), seconds))
+}
+
 // ForgottenFor returns for how many seconds the receiver must not add a node again, according to the extensions of a
 // ping or pong; false: they do not mention it.
 func (f *Frame) ForgottenFor(id string) (seconds uint64, mentioned bool) {
-	const head, isForgotten = 8, 2
+	const head = 8
 	rest := f.Payload
 	for range f.Extensions {
 		if len(rest) < head {
@@ -84,7 +109,7 @@ func (f *Frame) ForgottenFor(id string) (seconds uint64, mentioned bool) {
 			break
 		}
 		kind, value := binary.BigEndian.Uint16(rest[4:]), rest[head:length]
-		if kind == isForgotten && len(value) >= idBytes+8 && string(value[:idBytes]) == id {
+		if kind == extensionForgotten && len(value) >= idBytes+8 && string(value[:idBytes]) == id {
 			return binary.BigEndian.Uint64(value[idBytes:]), true
 		}
 		rest = rest[length:]

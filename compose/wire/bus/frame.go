@@ -75,6 +75,8 @@ const (
 	FlagFail    Flags = 0x08 // FAIL: the majority of primaries has marked it
 	FlagMyself  Flags = 0x10
 	FlagNoAddr  Flags = 0x40
+
+	FlagPrimaryFailed Flags = 0x2000 // a replica that knows that its primary has failed (Valkey 9.1)
 )
 
 // Message flags, in the first byte of mflags.
