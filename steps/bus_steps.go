@@ -125,6 +125,7 @@ var malformed = map[string]func() []byte{
 		binary.BigEndian.PutUint32(b[bus.HeaderBytes:], 1<<30)
 		return b
 	},
+	"publish frame that ends in its lengths": func() []byte { return cutShort(strangerFrame(bus.Publish), 4) },
 	"vote request that carries what it should not": func() []byte {
 		f := strangerFrame(bus.VoteRequest)
 		f.Payload = make([]byte, 100)

@@ -61,6 +61,7 @@ type member struct {
 	unwritable bool       // the scenario prevents it from writing nodes.conf
 	epochs     epochs
 	shard      string // its shard id, once a step has asked for it
+	excusedLog string // the start of its log, with a failed assertion that the scenario allows
 
 	mutex    sync.Mutex // one request at a time
 	listener func(wire.Exchange)

@@ -77,7 +77,7 @@ func (w *World) noCrash() error {
 		if err != nil {
 			return fmt.Errorf("reading the log of node %s: %w", m.name, err)
 		}
-		if line := crashIn(text); line != "" {
+		if line := crashIn(strings.TrimPrefix(text, m.excusedLog)); line != "" {
 			return violated(m.name, "node %s logged %q", m.name, strings.TrimSpace(line))
 		}
 	}
@@ -166,6 +166,9 @@ func (v *view) contradiction() error {
 		name := v.c.nameOf(l.ID)
 		if l.HasFlag("fail") && l.HasFlag("fail?") {
 			return violated(v.of.name, "node %s says that %s has failed, and that it may be failing", v.of.name, name)
+		}
+		if l.PrimaryID == l.ID && l.HasFlag("myself") {
+			return violated(v.of.name, "node %s says that it is a replica of itself", v.of.name)
 		}
 		if l.PrimaryID != "" && !v.lists(l.PrimaryID) {
 			return violated(v.of.name, "node %s says that %s is a replica of %s, which it does not list", v.of.name, name,

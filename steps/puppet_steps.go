@@ -111,9 +111,10 @@ func (w *World) joins(name, primary string) error {
 
 // joinsWithID joins a puppet whose id is greater or less than those of all nodes.
 func (w *World) joinsWithID(name, which string) error {
-	id := strings.Repeat("f", 40)
+	earlier := len(w.bus.puppets) // each gets another last digit
+	id := strings.Repeat("f", 39) + "fed"[earlier%3:][:1]
 	if which == "least" {
-		id = strings.Repeat("0", 39) + "1"
+		id = strings.Repeat("0", 39) + itoa(1+earlier)
 	}
 	return w.joinsAs(name, id, "")
 }
