@@ -67,6 +67,11 @@
       source: https://github.com/redis/redis/pull/13055
       fault: Redis before 7.4 and Valkey before 9.0 can lose the owner of slots for a moment after a failover
       until: "9.0"
+    - &overtaken
+      ids: [bus/successors/4]
+      because: A frame from the time before a replica took over makes it a replica again, and takes its slots away
+      source: https://github.com/redis/redis/pull/13055
+      fault: Redis before 7.4 and Valkey 7.2 can lose the owner of slots for a moment when a frame is late
     - &subreplica
       ids: [partition/frames/21, interop/partial/2, failure/diverged/1, failure/resync/1, failure/resync/4, failure/failover/13]
       because: >-
@@ -141,7 +146,8 @@
       because: Characters after the id are ignored, so FORGET and REPLICATE apply to a node that was not meant
       source: https://github.com/redis/redis/pull/10391
       fault: Redis 6.2 reads 40 characters of an id and ignores the rest
-    - ids: [setup/nodesconf/10/2, setup/nodesconf/10/4, setup/nodesconf/10/8, setup/nodesconf/10/9, setup/nodesconf/10/14]
+    - ids: [setup/nodesconf/10/2, setup/nodesconf/10/4, setup/nodesconf/10/8, setup/nodesconf/10/9, setup/nodesconf/10/14,
+        setup/nodesconf/10/16, setup/nodesconf/10/17, setup/nodesconf/10/18]
       because: 40 characters are read as an id, whatever they are, so a node starts with a nodes.conf that is damaged there
       source: https://github.com/redis/redis/pull/10391
       fault: Redis 6.2 reads 40 characters of an id and ignores the rest
@@ -213,6 +219,7 @@
     - *torn
     - *lonely
     - *ownerless
+    - *overtaken
     - *slotless
     - &retaken
       ids: [bus/claims/20]
@@ -247,6 +254,7 @@
     - *unsized
     - *torn
     - *ownerless
+    - *overtaken
     - *slotless
     - *retaken
     - &heldback
@@ -276,6 +284,11 @@
       fault: Redis 7.2 to 8.2 and Valkey 7.2 to 9.1 miss primaries in CLUSTER SHARDS after an update from 7.0
     - *othershard
     - *deaf
+    - &oldoffset
+      ids: [bus/successors/3]
+      because: A replica that has moved to another shard reports the offset of its old shard until it has new data
+      source: https://github.com/valkey-io/valkey/pull/885
+      fault: Redis, and Valkey before 8.0, rank a replica by the offset of the shard that it has left
     - &divergent
       ids: [setup/nodesconf/7]
       because: A nodes.conf in which a replica and its primary have different shard ids counts as damaged, and a restart at the wrong moment can write one
@@ -315,6 +328,7 @@
       source: https://github.com/valkey-io/valkey/issues/4343
       fault: Redis 7.4 to 8.8 and Valkey 8.0 to 9.1 miss that a watched key of another slot has expired
     - *othershard
+    - *oldoffset
     - *divergent
     - &killed
       ids: [pubsub/shard/19]
@@ -349,6 +363,7 @@
       fault: Redis 8 and Valkey 8 can be a primary and a replica at once when two nodes claim to be replicas of each other
     - *otherslot
     - *othershard
+    - *oldoffset
     - *killed
 - profile: redis-8.4
   server: redis
@@ -386,6 +401,7 @@
       otherwise: true
     - *otherslot
     - *othershard
+    - *oldoffset
     - *killed
     - ids: [atomic/target-fails/5]
       because: After a failed atomic migration, the source refuses to move these slots in another way
@@ -407,9 +423,11 @@
     - *unsized
     - *torn
     - *ownerless
+    - *overtaken
     - *heldback
     - *unsharded
     - *othershard
+    - *oldoffset
     - *deaf
 - profile: valkey-8
   server: valkey
@@ -509,6 +527,10 @@
       source: https://github.com/valkey-io/valkey/pull/3156
       absent: true
       until: "9.1"
+    - ids: [migration/replaced/4]
+      because: TRIMSLOTS is a command of the atomic migration of Redis, and Valkey does not have it
+      source: https://github.com/redis/redis/pull/14414
+      absent: true
     - ids: [migration/ask/6]
       because: Since 9.0 a node checks whether it has the keys of a transaction when it executes the transaction, not while it queues the commands
       source: https://github.com/valkey-io/valkey/pull/1671

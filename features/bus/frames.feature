@@ -31,6 +31,47 @@ Feature: Frames
       Then within 1 node timeout every node names X as the owner of slot 0
       And every node knows puppet X by the host name "x.example"
 
+    @id:bus/frames/10 @must @since:7.0 @needs:puppet
+    Scenario: A node reads a frame that ends with an unknown extension without data
+      Given a cluster of 1 primary
+      And a puppet X joins
+      When puppet X says that its host name is "x.example", and adds an extension without data
+      Then within 1 node timeout every node knows puppet X by the host name "x.example"
+
+  Rule: A node reads a published message of any length
+
+    @id:bus/frames/11 @must @needs:puppet
+    Scenario: A message of one byte on a channel of one byte is delivered
+      Given a cluster of 1 primary
+      And a puppet X joins
+      And a client subscribes to channel "c" on node A
+      When puppet X publishes "m" on channel "c" to node A
+      Then within 1 node timeout the subscriber receives "m" on channel "c"
+
+  Rule: Only a PING waits for a PONG
+
+    @id:bus/frames/12 @must @needs:config @cmd:cluster-setslot @cmd:cluster-nodes
+    Scenario: A node that has announced a new slot by a PONG waits for no answer to that
+      With this node timeout, no link is opened again in the meantime.
+
+      Given a cluster of 2 primaries
+      And "cluster-node-timeout" is set to "60000" on every node
+      When slots 0-0 are moved from node A to node B
+      Then within 2 node timeouts CLUSTER NODES on node B gives node A the ping-sent integer 0
+
+  Rule: Gossip leaves out nodes whose address the sender has lost
+
+    @id:bus/frames/13 @must @needs:kill @needs:restart @needs:nodes-conf-edit
+    Scenario: Of two suspected nodes, the one without an address is not in the gossip
+      Given a cluster of 3 primaries
+      When nodes A, B, C are killed together
+      And in nodes.conf of node A " master " is replaced by " master,fail?,noaddr "
+      And in nodes.conf of node A " master " is replaced by " master,fail? "
+      And node A is restarted
+      And a stranger sends node A a PING on the bus
+      Then the PONG has no gossip about the node that node A has no address of
+      When node A is killed
+
   Rule: A node closes a link on which it receives another protocol, and ignores a frame of another version
 
     @id:bus/frames/2 @must
@@ -67,6 +108,7 @@ Feature: Frames
         | ping that ends in the text of an extension                      |
         | ping that carries an extension without a length                 |
         | ping that ends in the length of an extension                    |
+        | publish frame that ends in its lengths                          |
 
   Rule: A node closes a link on which it receives a frame whose length is less than that of a header
 

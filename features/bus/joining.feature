@@ -167,6 +167,19 @@ Feature: Joining on the bus
       When a client sends "CLUSTER FORGET <Y.id>" to node A
       Then within 3 node timeouts node A has told puppet X to forget puppet Y for 40 to 60 seconds
 
+    @id:bus/joining/21 @must @since:7.2 @needs:puppet @cmd:cluster-forget @cmd:cluster-meet
+    Scenario: A node that is forgotten a second time stays away for a whole minute from then
+      Given a cluster of 1 primary
+      And a puppet X joins
+      And a puppet Y joins
+      And puppet X says something that nobody understands, and then that its host name is "x.example"
+      When puppet X tells node A to forget puppet Y for 30 seconds
+      Then within 1 node timeout node A does not list node Y
+      When a client sends "CLUSTER MEET 127.0.0.1 <Y.port> <Y.port>" to node A
+      Then within 3 node timeouts node A lists node Y as connected
+      When a client sends "CLUSTER FORGET <Y.id>" to node A
+      Then within 3 node timeouts node A has told puppet X to forget puppet Y for 40 to 60 seconds
+
     @id:bus/joining/17 @must @since:7.0 @needs:puppet
     Scenario: A node closes its links to a forgotten node
       Given a cluster of 3 primaries

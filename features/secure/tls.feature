@@ -54,6 +54,29 @@ Feature: TLS
       Then within 5 node timeouts CLUSTER SHARDS on every node gives node A the tls-port integer <A.port>
       And within 5 node timeouts CLUSTER SHARDS on every node gives node A the plain-port integer <A.plainport>
 
+    @id:secure/ports/7 @must @since:7.2 @needs:tls @needs:kill @needs:restart @cmd:cluster-shards
+    Scenario: A restarted node still has both ports of a node that is down
+      Given a cluster of 2 primaries
+      When every node takes clients in plain text as well
+      Then within 5 node timeouts CLUSTER SHARDS on node B gives node A the plain-port integer <A.plainport>
+      And "CLUSTER SAVECONFIG" sent to node B gives simple "OK"
+      When nodes A, B are killed together
+      And node B is restarted
+      Then CLUSTER SHARDS on node B gives node A the tls-port integer <A.port>
+      And CLUSTER SHARDS on node B gives node A the plain-port integer <A.plainport>
+
+    @id:secure/ports/8 @should @needs:tls @needs:config @needs:kill @needs:restart @needs:nodes-conf @cmd:cluster-slots
+    Scenario: Clients with TLS get only the port that is announced for them, also after a restart
+      Given a cluster of 2 primaries
+      When "cluster-announce-client-port" is set to "7777" on node A
+      Then within 3 node timeouts nodes.conf of node B gives node A the client-tcp-port bulk "7777"
+      And CLUSTER SLOTS on node B gives node A the port integer <A.port>
+      When "cluster-announce-client-tls-port" is set to "8888" on node A
+      Then within 3 node timeouts nodes.conf of node B gives node A the client-tls-port bulk "8888"
+      When nodes A, B are killed together
+      And node B is restarted
+      Then CLUSTER SLOTS on node B gives node A the port integer 8888
+
   Rule: A TLS port accepts only TLS clients and, by default, only those with a certificate of the authority
 
     @id:secure/clients/1 @must @needs:tls @cmd:ping

@@ -85,3 +85,15 @@ Feature: Replicas
       Then the reply is simple "OK"
       And "GET hello" sent to node A gives bulk "1"
       And for 1 node timeout every node lists A1 as a replica of A
+
+    @id:setup/replicate/9 @must @needs:replicate-no-one @needs:kill @needs:restart @needs:nodes-conf-edit
+    Scenario: CLUSTER REPLICATE NO ONE closes the open slots that a replica knows of
+      The replica has the open slot from nodes.conf, and its primary is down.
+
+      Given a cluster of 1 primary with 1 replica each
+      When nodes A, A1 are killed together
+      And in nodes.conf of node A1 " 0-16383" is replaced by " 0-16383 [866-<-<A.id>]"
+      And node A1 is restarted
+      Then CLUSTER NODES on node A1 shows slot 866 importing from A
+      When a client sends "CLUSTER REPLICATE NO ONE" to node A1
+      Then CLUSTER NODES on node A1 shows no open slot

@@ -182,6 +182,13 @@ Feature: What a node remembers after a restart
       And node A is restarted
       Then node A gives puppet X config epoch 99
 
+    @id:setup/restart/20 @must @needs:kill @needs:restart
+    Scenario: A new node that is killed before it has met any other keeps its id
+      Given 1 node that does not know any other
+      When node A is killed
+      And node A is restarted
+      Then node A has the id it had before
+
     @id:setup/restart/14 @must @needs:kill @needs:restart @cmd:cluster-meet
     Scenario: A node that is killed after it has joined still knows the other one
       Given 2 nodes that do not know each other
@@ -265,6 +272,36 @@ Feature: What a node remembers after a restart
       When node A is killed
       Then within 8 node timeouts every running node lists D as a primary
 
+  Rule: A restarted node knows the names, addresses and ports that the others have announced
+
+    @id:setup/nodesconf/20 @must @since:7.2 @needs:config @needs:kill @needs:restart @needs:nodes-conf
+    Scenario: A restarted node still has the human-readable name of a node that is down
+      Given a cluster of 2 primaries
+      When "cluster-announce-human-nodename" is set to "rack-3" on node A
+      Then within 3 node timeouts nodes.conf of node B gives node A the nodename bulk "rack-3"
+      When nodes A, B are killed together
+      And node B is restarted
+      Then "CLUSTER SAVECONFIG" sent to node B gives simple "OK"
+      And nodes.conf of node B gives node A the nodename bulk "rack-3"
+
+    @id:setup/nodesconf/21 @should @needs:config @needs:kill @needs:restart @cmd:cluster-slots
+    Scenario: A restarted node still has the address for clients of a node that is down
+      Given a cluster of 2 primaries
+      When "cluster-announce-client-ipv4" is set to "127.0.0.9" on node A
+      Then within 3 node timeouts CLUSTER SLOTS on node B gives node A the endpoint bulk "127.0.0.9"
+      And "CLUSTER SAVECONFIG" sent to node B gives simple "OK"
+      When nodes A, B are killed together
+      And node B is restarted
+      Then CLUSTER SLOTS on node B gives node A the endpoint bulk "127.0.0.9"
+
+    @id:setup/nodesconf/22 @must @since:7.2 @needs:kill @needs:restart @needs:nodes-conf-edit
+    Scenario: If a line of nodes.conf has tcp-port, the port in its address is the one for TLS
+      Given a cluster of 2 primaries
+      When nodes A, B are killed together
+      And in nodes.conf of node A "<B.port>@<B.busport>,,tls-port=0" is replaced by "7777@<B.busport>,,tcp-port=<B.port>"
+      And node A is restarted
+      Then CLUSTER SLOTS on node A gives node B the port integer <B.port>
+
   Rule: A node does not start with a nodes.conf that it cannot read
 
     @id:setup/nodesconf/2 @must @needs:kill @needs:restart @needs:nodes-conf-edit
@@ -298,6 +335,29 @@ Feature: What a node remembers after a restart
         | a quote that does not end        | connected       | connected '                |
         | a wrong id as the primary        | master -        | master abc                 |
         | an address without a colon       | :               |                            |
+        | an id with a wrong character     | <A.id>          | <39.letters>_              |
+        | an open slot without a bracket   | connected       | connected [5->-<A.id>      |
+        | an open slot without an arrow    | connected       | connected [5-              |
+
+    @id:setup/nodesconf/17 @must @needs:kill @needs:restart @needs:nodes-conf-edit
+    Scenario Outline: A node refuses to start with <what> in nodes.conf
+      Given 1 node that does not know any other
+      When node A is killed
+      And in nodes.conf of node A "<text>" is replaced by "<other>"
+      Then node A refuses to start, perhaps by a failed assertion
+
+      Examples:
+        | what                             | text    | other          |
+        | an unknown flag                  | myself, | myself,odd,    |
+        | a flag with a letter of no ASCII | myself, | myself,maſter, |
+        | the flag myself twice            | myself, | myself,myself, |
+
+    @id:setup/nodesconf/18 @must @needs:kill @needs:restart @needs:nodes-conf-edit
+    Scenario: A node refuses to start with an unknown flag of another node in nodes.conf
+      Given a cluster of 2 primaries
+      When nodes A, B are killed together
+      And in nodes.conf of node A " master " is replaced by " master,odd "
+      Then node A refuses to start, perhaps by a failed assertion
 
     @id:setup/nodesconf/14 @must @needs:kill @needs:restart @cmd:cluster-setslot
     Scenario: A slot that was closed by SETSLOT STABLE stays closed after a restart
@@ -352,6 +412,16 @@ Feature: What a node remembers after a restart
         | fail       |
         | noaddr     |
         | nofailover |
+
+    @id:setup/nodesconf/19 @must @needs:kill @needs:restart @needs:nodes-conf-edit @cmd:cluster-nodes
+    Scenario: A node whose role is not in nodes.conf is shown with noflags
+      Given a cluster of 2 primaries
+      When nodes A, B are killed together
+      And in nodes.conf of node A " master " is replaced by " noflags "
+      And node A is restarted
+      Then CLUSTER NODES on node A writes the flags of node B as "noflags"
+      And node A names B as the owner of slot 16383
+      When node A is killed
 
     @id:setup/nodesconf/3 @must @needs:kill @needs:restart @needs:nodes-conf-edit
     Scenario: A node with an empty nodes.conf starts with a new id

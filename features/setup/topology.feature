@@ -16,6 +16,11 @@ Feature: Cluster information
       Given a cluster of 3 primaries
       Then every node assigns slots 0-5460 to A, 5461-10922 to B, 10923-16383 to C
 
+    @id:setup/nodes/6 @must @cmd:cluster-nodes
+    Scenario: In CLUSTER NODES, nothing follows the bus port of a node without a host name
+      Given a cluster of 3 primaries
+      Then CLUSTER NODES on every node writes the address of node A as "<A.addr>@<A.busport>"
+
     @id:setup/nodes/3 @must @cmd:cluster-nodes
     Scenario: CLUSTER NODES shows consecutive slots as one range
       Given 1 node that does not know any other
@@ -219,6 +224,21 @@ Feature: Cluster information
       Then within 2 node timeouts CLUSTER INFO on node A says:
         | field                                     | value       |
         | total_cluster_links_buffer_limit_exceeded | from 1 to 9 |
+
+    @id:setup/shard-id/5 @must @since:7.2 @needs:puppet @cmd:cluster-shards
+    Scenario: A new shard id of a primary reaches the replica of its replica
+      Given a cluster of 1 primary
+      And a puppet X joins
+      And a puppet Y joins
+      And a puppet Z joins
+      And puppet Y becomes a replica of puppet X
+      And within 1 node timeout node A lists Y as a replica of X
+      And puppet Z becomes a replica of puppet Y
+      And within 1 node timeout node A lists Z as a replica of Y
+      When puppet X announces a new shard id
+      And puppet Y sends node A a ping
+      And puppet Z sends node A a ping
+      Then within 3 node timeouts "CLUSTER SHARDS" sent to node A gives array of 2
 
     @id:setup/shard-id/1 @must @since:7.2 @cmd:cluster-myshardid
     Scenario: A primary and its replicas have the same shard id, which no other shard has
