@@ -31,7 +31,7 @@ func (w *World) puppetHeaderActions() []sentence {
 
 func (w *World) puppetHeaderStatements() []sentence {
 	return []sentence{
-		{`node ` + one + ` has asked puppet ` + played + ` for its vote, but not even if its primary is up`,
+		{`node ` + one + ` has asked puppet ` + played + ` for its vote without the flag that forces it`,
 			w.hasAskedPlainly},
 		{`the PONG has the offset (\d+)`, w.pongHasOffset},
 		{`the PONG has no gossip about the node that node ` + one + ` has no address of`, w.pongOmitsLost},

@@ -9,7 +9,7 @@ import (
 
 // Steps in which a puppet is the target of MIGRATE. Each action adds to its answers, which it gives in this order.
 
-const answersRestore = `puppet ` + played + ` answers a RESTORE with "([^"]+)"`
+const answersRestore = `puppet ` + played + ` answers a RESTORE with "([^"]*)"`
 
 func (w *World) puppetTargetActions() []sentence {
 	return []sentence{
@@ -21,7 +21,7 @@ func (w *World) puppetTargetActions() []sentence {
 		{answersRestore + ` before it has read the value`, func(name, line string) error {
 			return w.restores(name, 1, puppet.Restore{Reply: line, Early: true})
 		}},
-		{answersRestore + `, and later sends "([^"]+)"`, func(name, line, extra string) error {
+		{answersRestore + `, and later sends "([^"]*)"`, func(name, line, extra string) error {
 			return w.restores(name, 1, puppet.Restore{Reply: line, Extra: extra})
 		}},
 		{`puppet ` + played + ` takes (\d+) ms for each of (\d+) RESTOREs`, func(name string, millis, count int) error {

@@ -29,7 +29,7 @@ Feature: The rank of a replica
       When node A is killed
       And puppet X says that its primary has failed, and that its own offset is 1000000000
       And puppet X sends node A1 a fail frame about node A
-      Then within 5 node timeouts node A1 has asked puppet X for its vote, but not even if its primary is up
+      Then within 5 node timeouts node A1 has asked puppet X for its vote without the flag that forces it
 
     @id:bus/ranks/3 @must @needs:puppet @needs:config
     Scenario: A replica without any data does not force its election
@@ -41,4 +41,4 @@ Feature: The rank of a replica
       And within 2 node timeouts node A lists A as a replica of X
       When puppet X answers nothing any more
       And puppet Y sends node A a fail frame about node X
-      Then within 5 node timeouts node A has asked puppet Y for its vote, but not even if its primary is up
+      Then within 5 node timeouts node A has asked puppet Y for its vote without the flag that forces it
