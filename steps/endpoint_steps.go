@@ -15,6 +15,7 @@ import (
 func (w *World) endpointActions() []sentence {
 	return []sentence{
 		{`"([^"]*)" is set to "([^"]*)" on ` + who, w.setOptionOn},
+		{`node ` + one + ` evicts by the policy "([^"]*)", if it has it`, w.evictsBy},
 	}
 }
 
@@ -42,6 +43,26 @@ func (w *World) setOptionOn(name, value, subject string) error {
 		return err
 	}
 	return w.each(subject, func(m *member) error { return w.setOptionOf(m, name, value) })
+}
+
+// evictsBy sets a maxmemory-policy that only some servers have.
+func (w *World) evictsBy(name, policy string) error {
+	const setting = "maxmemory-policy"
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	before, err := w.ask(m, "CONFIG", "GET", setting)
+	if err != nil {
+		return err
+	}
+	reply, err := w.ask(m, "CONFIG", "SET", setting, policy)
+	if err == nil && reply.IsError() {
+		return &unsupported{"CONFIG SET " + setting + " " + policy + " was answered by " + reply.Brief()}
+	}
+	old, _ := before.Get(setting)
+	w.changed = append(w.changed, option{m, setting, old.Text})
+	return err
 }
 
 // reportedBy maps an answer to a function that returns its fields about a node, or nil if the node is missing.

@@ -164,28 +164,61 @@ func (w *World) hasReceivedWrites(table *godog.Table) error {
 	if f == nil {
 		return nonsense("no client follows the writes of a node")
 	}
-	ctx, cancel := context.WithTimeout(w.ctx, pollInterval)
-	defer cancel()
-	f.read(ctx, func() bool { return false })
-	var wanted []string
-	for _, row := range table.Rows[1:] {
-		args, err := w.command(row.Cells[0].Value)
-		if err != nil {
-			return err
-		}
-		wanted = append(wanted, written(args))
+	return w.checkWrites(f, "", table)
+}
+
+func (w *World) checkWrites(f *follower, anyOrder string, table *godog.Table) error {
+	f.look(w.ctx)
+	wanted, err := w.writtenRows(table)
+	if err != nil {
+		return err
 	}
 	got, err := f.writes()
 	if err != nil {
 		return w.check(f.of.name, false, err.Error(), "commands")
 	}
-	return w.checkEqual(f.of.name, strings.Join(got, "; "), strings.Join(wanted, "; "))
+	return w.checkCommands(f.of.name, anyOrder, got, wanted)
+}
+
+func (w *World) checkCommands(node, anyOrder string, got, wanted []string) error {
+	if anyOrder != "" {
+		slices.Sort(got)
+		slices.Sort(wanted)
+	}
+	return w.checkEqual(node, strings.Join(got, "; "), strings.Join(wanted, "; "))
+}
+
+// look reads what arrives in a short time, and reports whether the link is still open.
+func (f *follower) look(ctx context.Context) (open bool) {
+	ctx, cancel := context.WithTimeout(ctx, pollInterval)
+	defer cancel()
+	return !isReset(f.read(ctx, func() bool { return false }))
+}
+
+// writtenRows returns the commands of a table as text.
+func (w *World) writtenRows(table *godog.Table) (all []string, err error) {
+	for _, row := range table.Rows[1:] {
+		args, err := w.command(row.Cells[0].Value)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, written(args))
+	}
+	return all, nil
 }
 
 // writes returns the complete commands in the stream that change something.
-func (f *follower) writes() (all []string, err error) {
+func (f *follower) writes() ([]string, error) {
+	all, err := commandsIn(f.stream)
+	return slices.DeleteFunc(all, func(text string) bool {
+		return text == "PING" || strings.HasPrefix(text, "REPLCONF ")
+	}), err
+}
+
+// commandsIn returns the complete commands of a stream or a file as text, without SELECT.
+func commandsIn(stream []byte) (all []string, err error) {
 	var parser wire.Parser
-	for rest := f.stream; ; {
+	for rest := stream; ; {
 		v, n, complete, err := parser.Next(rest)
 		if err != nil || !complete {
 			return all, err
@@ -195,9 +228,7 @@ func (f *follower) writes() (all []string, err error) {
 		for _, arg := range v.Items {
 			args = append(args, arg.Text)
 		}
-		switch text := written(args); {
-		case text == "PING", strings.HasPrefix(text, "SELECT "), strings.HasPrefix(text, "REPLCONF "):
-		default:
+		if text := written(args); !strings.HasPrefix(text, "SELECT ") {
 			all = append(all, text)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/puppet"
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -25,6 +26,10 @@ func (w *World) replicationActions() []sentence {
 		{`puppet ` + played + ` sends its replica "([^"]*)"`, w.streams},
 		{`puppet ` + played + ` closes the link to its replica`, w.hangsUp},
 		{`a client follows the writes of node ` + one + `(?: as "([^"]*)")?`, w.followsWrites},
+		{`follower (\w+) sends "(.*)" to node ` + one, w.followerSends},
+		{`follower (\w+) continues at the end of the stream of node ` + one, w.followerContinues},
+		{`follower (\w+) leaves`, w.followerLeaves},
+		{`the append-only file of node ` + one + ` is continued with:`, w.continueAppendOnlyFile},
 	}
 }
 
@@ -42,6 +47,15 @@ func (w *World) replicationStatements() []sentence {
 		{`the client has received the writes:`, w.hasReceivedWrites},
 		{`the client receives the same writes again from each of (\d+) places in the backlog`, w.receivesAgain},
 		{`node ` + one + ` lets a replica continue only within its backlog`, w.continuesWithinBacklog},
+		{`the replica of puppet ` + played + ` acknowledges every second`, w.acknowledgesEverySecond},
+		{`follower (\w+) receives a snapshot (with its length|between two marks) that (has|lacks) (".*")`,
+			w.followerGetsSnapshot},
+		{`follower (\w+) receives the first (\d+) bytes of its snapshot`, w.followerGetsBeginning},
+		{`follower (\w+) receives an empty line`, w.followerGetsEmptyLine},
+		{`follower (\w+) has received the writes(, in any order)?:`, w.followerHasWrites},
+		{`the link of follower (\w+) is (open|closed)`, w.followerLinkIs},
+		{`node ` + one + ` counts the lag of follower (\w+) from its PSYNC`, w.countsLagFromPSYNC},
+		{`the append-only file of node ` + one + ` ends with(, in any order)?:`, w.appendOnlyFileEndsWith},
 	}
 }
 
@@ -219,6 +233,25 @@ func (w *World) hasAcknowledged(name string) error {
 		has := p.Replication()
 		return w.checkEqual("", fmt.Sprintf("REPLCONF ACK %d", has.Acked), fmt.Sprintf("REPLCONF ACK %d", has.Offset))
 	})
+}
+
+// acknowledgesEverySecond measures the time between two acknowledgements, each of a PING. A busy machine delays some,
+// so the shortest of a few counts.
+func (w *World) acknowledgesEverySecond(name string) error {
+	const tries, most = 5, 1500 * time.Millisecond
+	var last time.Time
+	for try := 0; ; try++ {
+		if err := w.streams(name, "PING"); err != nil {
+			return err
+		}
+		if err := w.within(joinTimeouts, func() error { return w.hasAcknowledged(name) }); err != nil {
+			return err
+		}
+		if gap := time.Since(last); gap < most || try == tries {
+			return w.check("", gap < most, "REPLCONF ACK after "+gap.Round(time.Millisecond).String(), "one each second")
+		}
+		last = time.Now()
+	}
 }
 
 func (w *World) hasNotAcknowledged(name string) error {

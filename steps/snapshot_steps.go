@@ -46,7 +46,7 @@ func (w *World) receivesSnapshot(name, requests, only, form, has, text string) e
 	return w.checkEqual(name, strings.Join(got, ", "), strings.Join(want, ", "))
 }
 
-// snapshot reads a whole snapshot and, if told to, waits for the end of the connection.
+// snapshot takes a whole snapshot from the stream and, if told to, waits for the end of the connection.
 func (f *follower) snapshot(ctx context.Context, awaitEnd bool) (s snapshot, err error) {
 	head := ""
 	for !strings.HasPrefix(head, "$") {
@@ -61,17 +61,22 @@ func (f *follower) snapshot(ctx context.Context, awaitEnd bool) (s snapshot, err
 	mark := ""
 	length := 0
 	if mark, s.marked = strings.CutPrefix(head, "$EOF:"); !s.marked {
-		if length, err = strconv.Atoi(head[1:]); err != nil {
+		if length, err = strconv.Atoi(head[1:]); err != nil || length < 0 {
 			return s, fmt.Errorf("the snapshot begins with %q", head)
 		}
 	}
 	err = f.read(ctx, func() bool {
-		return !s.marked && len(f.stream) >= length || s.marked && bytes.HasSuffix(f.stream, []byte(mark))
+		return !s.marked && len(f.stream) >= length || s.marked && bytes.Contains(f.stream, []byte(mark))
 	})
 	if err != nil {
 		return s, fmt.Errorf("after %d bytes of the snapshot: %w", len(f.stream), err)
 	}
-	if s.file = f.stream; !bytes.HasPrefix(s.file, []byte("REDIS")) && !bytes.HasPrefix(s.file, []byte("VALKEY")) {
+	if s.marked {
+		s.file, f.stream, _ = bytes.Cut(f.stream, []byte(mark))
+	} else {
+		s.file, f.stream = f.stream[:length], f.stream[length:]
+	}
+	if !bytes.HasPrefix(s.file, []byte("REDIS")) && !bytes.HasPrefix(s.file, []byte("VALKEY")) {
 		return s, fmt.Errorf("the snapshot is no RDB file: it begins with %q", s.file[:min(9, len(s.file))])
 	}
 	if awaitEnd {

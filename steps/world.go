@@ -43,6 +43,7 @@ type World struct {
 	waiting     waiting // the connection that waits for a reply
 	waiters     []*waitingClient
 	follower    *follower // the client that follows the writes of a node
+	followers   map[string]*namedFollower
 	data        dataset
 	writer      *clusterClient               // the last cluster client that wrote
 	notedInfo   map[string]map[string]string // by command and node
@@ -288,6 +289,9 @@ func (w *World) close() {
 	}
 	if w.follower != nil {
 		w.follower.conn.Close()
+	}
+	for _, f := range w.followers {
+		f.conn.Close()
 	}
 	if w.writer != nil {
 		w.writer.close()

@@ -106,6 +106,54 @@ Feature: Keys that expire
         | DEBUG SLEEP 0.01 | simple "OK" |
         | GET k            | null        |
 
+    @id:distribution/expiry/30 @should @needs:config @cmd:client @cmd:blpop @cmd:migrate
+    Scenario: In import mode, an expired key is missing for a client that waits, and for every client of a replica
+      Given a cluster of 1 primary with 1 replica each
+      And "import-mode" is set to "yes" on nodes A, A1
+      When a client sends to node A:
+        | command          | reply       |
+        | RPUSH {k}1 x     | integer 1   |
+        | PEXPIREAT {k}1 1 | integer 1   |
+        | SET {k}2 x       | simple "OK" |
+      Then within 5 node timeouts the key count of node A1 is 2
+      When a client sends to node A1:
+        | command                 | reply       |
+        | READONLY                | simple "OK" |
+        | CLIENT IMPORT-SOURCE ON | simple "OK" |
+        | LLEN {k}1               | integer 0   |
+      And clients send to node A one after the other, and wait:
+        | client | command      |
+        | waiter | BLPOP {k}1 0 |
+      Then "MIGRATE 127.0.0.1 <unused.port> {k}2 0 1000" sent to node A gives an error that begins with "IOERR"
+      And the clients that wait are answered:
+        | answer  | client |
+        | nothing | waiter |
+      And "DEL {k}2" sent to node A gives integer 1
+      When "import-mode" is set to "no" on nodes A, A1
+      Then within 3 node timeouts the key counts of nodes A, A1 are 0
+
+    @id:distribution/expiry/32 @should @needs:config @cmd:object-idletime @cmd:get
+    Scenario: With the policy allkeys-lrm, a write makes a key recent, and a read does not
+      Given a cluster of 1 primary
+      And node A evicts by the policy "allkeys-lrm", if it has it
+      When a client sends to node A:
+        | command           | reply                     |
+        | SET k x           | simple "OK"               |
+        | EVAL "return redis.call('RESTORE', KEYS[1], 0, redis.call('DUMP', KEYS[1]), 'REPLACE', 'IDLETIME', 1000)" 1 k | simple "OK" |
+        | GET k             | bulk "x"                  |
+        | OBJECT IDLETIME k | integer from 999 to 1100  |
+        | APPEND k y        | integer 2                 |
+        | OBJECT IDLETIME k | integer from 0 to 100     |
+
+    @id:distribution/expiry/31 @must @cmd:debug @cmd:get
+    Scenario: A key expires between two requests of one pipeline
+      Given a cluster of 1 primary
+      When a client sends to node A in one pipeline:
+        | command          | reply       |
+        | SET k x PX 5     | simple "OK" |
+        | DEBUG SLEEP 0.02 | simple "OK" |
+        | GET k            | null        |
+
     @id:distribution/expiry/3 @must @cmd:set
     Scenario: A key keeps its time to live after a manual failover
       Given a cluster of 3 primaries with 1 replica each

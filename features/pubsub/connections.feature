@@ -322,3 +322,19 @@ Feature: Kinds of connections
         | PING                                 | simple "PONG"                                                              |
         | HGETALL {k}h                         | map {bulk "a": bulk "1.5"}                                                 |
         | UNSUBSCRIBE                          | push [bulk "unsubscribe", bulk "news", integer 0]                          |
+
+  Rule: A connection gets each message once, and none after it was killed
+
+    @id:pubsub/connections/20 @must @cmd:client-kill @cmd:publish @cmd:exec
+    Scenario: A subscriber that is killed counts no longer, and a client that kills itself in a transaction is closed
+      Given a cluster of 1 primary
+      When clients send to node A:
+        | client | command                                 | reply                                            |
+        | hearer | SUBSCRIBE news                          | array [bulk "subscribe", bulk "news", integer 1] |
+        | admin  | MULTI                                   | simple "OK"                                      |
+        | admin  | CLIENT KILL ID <hearer.client>          | simple "QUEUED"                                  |
+        | admin  | PUBLISH news x                          | simple "QUEUED"                                  |
+        | admin  | CLIENT KILL ID <admin.client> SKIPME no | simple "QUEUED"                                  |
+        | admin  | EXEC                                    | array [integer 1, integer 0, integer 1]          |
+        | admin  |                                         | the end of the connection                        |
+        | hearer |                                         | the end of the connection                        |

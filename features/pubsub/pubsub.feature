@@ -178,6 +178,9 @@ Feature: Publish and subscribe
       Then the answer is array [integer 1]
       When the client sends the rest, "\r\n"
       Then the answer is push [bulk "message", bulk "news", bulk "hello"]
+      When the client sends the rest, "PING\r\n"
+      Then the answer is simple "PONG"
+      And no other answer follows
 
     @id:pubsub/cluster/9 @must @cmd:publish @cmd:eval
     Scenario: A message of 200000 bytes reaches a subscriber on another node
