@@ -248,7 +248,7 @@ func (w *World) acknowledgesEverySecond(name string) error {
 			return err
 		}
 		if gap := time.Since(last); gap < most || try == tries {
-			return w.check("", gap < most, "REPLCONF ACK after "+gap.Round(time.Millisecond).String(), "one each second")
+			return w.check("", gap < most, "an ACK after "+gap.Round(time.Millisecond).String(), "one each second")
 		}
 		last = time.Now()
 	}

@@ -172,10 +172,14 @@ Feature: A primary with replicas of different kinds
         | writer | WAIT 1 0      | nothing yet                             |
         | other  | SET hello 4   | simple "OK"                             |
         | other  | WAITAOF 0 1 0 | nothing yet                             |
+      And follower copy sends "REPLCONF ACK <offset> FACK -9999999999999999999" to node A
+      And clients send to node A:
+        | client | command | reply       |
+        | writer |         | integer 1   |
+        | other  |         | nothing yet |
       And follower copy sends "REPLCONF ACK <offset> FACK <offset>" to node A
       And clients send to node A:
         | client | command | reply                        |
-        | writer |         | integer 1                    |
         | other  |         | array [integer 0, integer 1] |
 
     @id:failure/follower/9 @must @needs:kill @cmd:wait @cmd:client-pause

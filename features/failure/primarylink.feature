@@ -7,7 +7,7 @@ Feature: A replica that cannot apply what its primary sends
   Rule: A replica holds back the stream while clients are paused or a script runs, and then applies each write once
 
     @id:failure/held/1 @must @since:7.0 @needs:puppet @cmd:client-pause @cmd:info
-    Scenario: A paused replica reads the stream, and applies it after the pause without further data from its primary
+    Scenario: A replica applies what it has read in a pause when that ends, and drops half a transaction with its link
       Given a cluster of 1 primary and 1 node without slots
       And a puppet X joins
       And puppet X claims slot 866 with config epoch 99
@@ -22,6 +22,17 @@ Feature: A replica that cannot apply what its primary sends
         | slave_repl_offset      | 1000  |
       When a client sends "CLIENT UNPAUSE" to node B
       Then within 3 node timeouts a read-only client of node B reads "1" from key "hello"
+      When puppet X sends its replica "MULTI"
+      And puppet X sends its replica "INCR hello"
+      And puppet X answers PSYNC with CONTINUE
+      And puppet X closes the link to its replica
+      Then within 5 node timeouts the replica of puppet X has asked to continue and to repeat the last 2 commands
+      When puppet X sends its replica "MULTI"
+      And puppet X sends its replica "INCR hello"
+      And puppet X sends its replica "EXEC"
+      And puppet X sends its replica "SET {hello}2 x"
+      Then within 3 node timeouts the key count of node B is 2
+      And a read-only client of node B reads "2" from key "hello"
 
     @id:failure/held/12 @must @since:7.0 @needs:config @cmd:client-pause @cmd:client-kill
     Scenario: A paused replica whose link breaks applies a write once, although it receives it twice
@@ -215,3 +226,28 @@ Feature: A replica that cannot apply what its primary sends
       When a client sends the bytes "SAVE\r\n" to node A1
       And "CLUSTER REPLICATE <A.id>" sent to node A1 gives simple "OK"
       Then within 3 node timeouts the answer is simple "OK"
+
+  Rule: A replica takes nothing from its primary before it has loaded its own file
+
+    @id:failure/held/11 @must @since:7.0 @needs:config @needs:config-file @needs:stop @needs:restart @cmd:cluster-failover
+    Scenario: A replica that hears of a new primary while it loads its file ends up with the data of that primary
+      Given a cluster of 1 primary with 2 replicas each
+      And "rdbcompression" is set to "no" on node A2
+      And "repl-diskless-sync-delay" is set to "0" on node A1
+      And 1000 keys in slot 866 with values from 1100 to 1100 bytes
+      And every replica is in sync
+      When a client sends to node A2:
+        | command                                                                    | reply       |
+        | CONFIG SET key-load-delay 1000 loading-process-events-interval-bytes 1024 | simple "OK" |
+        | CONFIG REWRITE                                                             | simple "OK" |
+        | SAVE                                                                       | simple "OK" |
+      And node A2 is stopped
+      And a client sends "CLUSTER FAILOVER TAKEOVER" to node A1
+      Then within 5 node timeouts nodes A, A1 list A as a replica of A1
+      When a client sends to node A1:
+        | command     | reply       |
+        | FLUSHALL    | simple "OK" |
+        | SET hello x | simple "OK" |
+      And node A2 is restarted
+      Then within 10 node timeouts a read-only client of node A2 reads "x" from key "hello"
+      And for 1 node timeout the key count of node A2 is 1

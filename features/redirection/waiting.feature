@@ -82,17 +82,17 @@ Feature: Clients that wait while other things happen
 
     @id:redirection/waiting/5 @should @since:7.0 @needs:config @cmd:blmpop @cmd:slowlog-get
     Scenario: SLOWLOG counts the time in which a client that has waited is served
-      No machine takes 50000 elements from a list and writes them in 100 microseconds.
+      No machine takes 100000 elements from a list and writes them in 400 microseconds.
 
       Given a cluster of 1 primary
-      And "slowlog-log-slower-than" is set to "100" on node A
+      And "slowlog-log-slower-than" is set to "400" on node A
       And "SLOWLOG RESET" sent to node A gives simple "OK"
       When clients send to node A one after the other, and wait:
         | client | command                              |
-        | waiter | BLMPOP 0 1 {k}2 LEFT COUNT 50000     |
+        | waiter | BLMPOP 0 1 {k}2 LEFT COUNT 100000    |
       And a client sends to node A:
         | command | reply |
-        | EVAL "local t = {} for i = 1, 1000 do t[i] = 'x' end for i = 1, 50 do redis.call('RPUSH', KEYS[1], unpack(t)) end" 1 {k}2 | null |
+        | EVAL "local t = {} for i = 1, 1000 do t[i] = 'x' end for i = 1, 100 do redis.call('RPUSH', KEYS[1], unpack(t)) end" 1 {k}2 | null |
         | EVAL "for _, e in ipairs(redis.call('SLOWLOG', 'GET', '-1')) do if e[4][1] == 'BLMPOP' then return 1 end end" 0 | integer 1 |
 
     @id:redirection/waiting/10 @must @since:7.2 @cmd:blpop @cmd:info
