@@ -229,7 +229,7 @@ Feature: A replica that cannot apply what its primary sends
 
   Rule: A replica takes nothing from its primary before it has loaded its own file
 
-    @id:failure/held/11 @must @since:7.0 @needs:config @needs:config-file @needs:stop @needs:restart @cmd:cluster-failover
+    @id:failure/held/11 @must @since:7.0 @needs:config @needs:config-file @needs:kill @needs:stop @needs:restart
     Scenario: A replica that hears of a new primary while it loads its file ends up with the data of that primary
       Given a cluster of 1 primary with 2 replicas each
       And "rdbcompression" is set to "no" on node A2
@@ -242,12 +242,12 @@ Feature: A replica that cannot apply what its primary sends
         | CONFIG REWRITE                                                             | simple "OK" |
         | SAVE                                                                       | simple "OK" |
       And node A2 is stopped
-      And a client sends "CLUSTER FAILOVER TAKEOVER" to node A1
-      Then within 5 node timeouts nodes A, A1 list A as a replica of A1
-      When a client sends to node A1:
-        | command     | reply       |
-        | FLUSHALL    | simple "OK" |
-        | SET hello x | simple "OK" |
-      And node A2 is restarted
+      And node A is killed
+      And a client sends to node A1:
+        | command                   | reply       |
+        | CLUSTER FAILOVER TAKEOVER | simple "OK" |
+        | FLUSHALL                  | simple "OK" |
+      Then within 5 node timeouts "SET hello x" sent to node A1 gives simple "OK"
+      When node A2 is restarted
       Then within 10 node timeouts a read-only client of node A2 reads "x" from key "hello"
       And for 1 node timeout the key count of node A2 is 1
