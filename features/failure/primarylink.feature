@@ -181,27 +181,24 @@ Feature: A replica that cannot apply what its primary sends
       Then within 3 node timeouts "ROLE" sent to node A1 gives array [bulk "slave", anything, integer <A.port>, bulk "connecting", integer -1]
       When node A is resumed
 
-    @id:failure/held/8 @must @since:7.2 @needs:tls @needs:config @cmd:info
-    Scenario: A replica announces its plain port if it has no TLS port, or replicates without TLS
-      Given a cluster of 1 primary with 1 replica each
-      And every replica is in sync
+    @id:failure/held/8 @must @since:7.2 @needs:tls @needs:config @needs:kill @cmd:info
+    Scenario: A replica announces its plain port if it replicates without TLS, or has no TLS port
+      Given a cluster of 1 primary and 2 nodes without slots
+      And "repl-diskless-sync-delay" is set to "0" on node A
       And every node takes clients in plain text as well
-      When a client in plain text sends "CONFIG SET tls-port 0" to node A1
-      And a client in plain text sends "CLIENT KILL TYPE master" to node A1
+      And within 5 node timeouts CLUSTER NODES on nodes B, C gives clients by TLS the TLS port of every node, and those in plain text the other
+      And "tls-replication" is set to "no" on node B
+      When a client sends "CLUSTER REPLICATE <A.id>" to node B
       Then within 5 node timeouts INFO replication on node A says:
-        | field  | value                       |
-        | slave0 | ...,port=<A1.plainport>,... |
-      When a client in plain text sends "CONFIG SET tls-port <A1.port> tls-replication no" to node A1
-      Then within 5 node timeouts CLUSTER SHARDS on node A1 gives node A the plain-port integer <A.plainport>
-      When a client sends "CLUSTER REPLICATE <A.id>" to node A1
-      Then within 8 node timeouts INFO replication on node A1 says:
-        | field              | value         |
-        | master_port        | <A.plainport> |
-        | master_link_status | up            |
-      And within 3 node timeouts INFO replication on node A says:
-        | field            | value                       |
-        | connected_slaves | 1                           |
-        | slave0           | ...,port=<A1.plainport>,... |
+        | field  | value                      |
+        | slave0 | ...,port=<B.plainport>,... |
+      When a client in plain text sends "CONFIG SET tls-port 0" to node C
+      Then the reply is simple "OK"
+      When a client in plain text sends "CLUSTER REPLICATE <A.id>" to node C
+      Then within 5 node timeouts INFO replication on node A says:
+        | field  | value                      |
+        | slave1 | ...,port=<C.plainport>,... |
+      When node C is killed
 
   Rule: A replica keeps to itself what its own clients do
 
