@@ -1,8 +1,9 @@
-# The order in which the scenarios can pass while a server is built. A scenario is on the rung that names its file, or else its area, or on `one node` if
-# it starts with a single node and needs nothing else. It is never below a rung that `brings` what it needs (steps/catalogue/needs.go). A tag @phase:NN
-# on the scenario takes precedence over the file. docs/ladder.md describes the rungs.
+# The order in which the scenarios can pass while a server is built. A scenario is on the rung that names its file, or
+# else its area; `AREA on one node` comes first for those that start with a single node and need nothing else. It is never
+# below a rung that `brings` what it needs (steps/catalogue/needs.go). A tag @phase:NN on the scenario takes precedence.
+# docs/ladder.md describes the rungs.
 - {rung: 30, name: a server answers, holds: [basics/commands.feature]}
-- {rung: 31, name: one node, holds: [one node]}
+- {rung: 31, name: one node, holds: [basics on one node, setup on one node]}
 - {rung: 36, name: key slots, brings: [topology], holds: [distribution, redirection/moved.feature, multikey]}
 - {rung: 37, name: "nodes, ids and flags", brings: [bus], holds: [setup/meet.feature, setup/replicas.feature, endpoints]}
 - {rung: 38, name: CLUSTER commands, holds: [setup, limits]}

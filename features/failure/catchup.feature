@@ -120,7 +120,8 @@ Feature: Nodes with outdated data
       When replication between node A and node B1 stands still
       And a client sends "CLUSTER REPLICATE <A.id>" to node B1
       Then within 5 node timeouts every node lists B1 as a replica of A
-      When nodes A, A1 are killed together
+      When a client sends "CLUSTER REPLICATE <A.id>" to node B1
+      And nodes A, A1 are killed together
       Then within 5 node timeouts nodes B, C, B1 mark node A as "fail"
       And for 3 node timeouts node B1 is a replica
 

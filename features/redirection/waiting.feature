@@ -82,10 +82,10 @@ Feature: Clients that wait while other things happen
 
     @id:redirection/waiting/5 @should @since:7.0 @needs:config @cmd:blmpop @cmd:slowlog-get
     Scenario: SLOWLOG counts the time in which a client that has waited is served
-      No machine takes 100000 elements from a list and writes them in 400 microseconds.
+      No machine takes 100000 elements from a list and writes them in 100 microseconds.
 
       Given a cluster of 1 primary
-      And "slowlog-log-slower-than" is set to "400" on node A
+      And "slowlog-log-slower-than" is set to "100" on node A
       And "SLOWLOG RESET" sent to node A gives simple "OK"
       When clients send to node A one after the other, and wait:
         | client | command                              |
@@ -106,6 +106,46 @@ Feature: Clients that wait while other things happen
       Then INFO persistence on node A has risen by:
         | field                       | value |
         | rdb_changes_since_last_save | 2     |
+
+    @id:redirection/waiting/11 @must @since:7.0 @cmd:client-reply @cmd:wait @cmd:migrate @cmd:save @cmd:client-unblock
+    Scenario: After CLIENT REPLY OFF, requests that have to wait get no reply either
+      Given a cluster of 1 primary with 1 replica each
+      And key "hello" holds "old"
+      And every replica is in sync
+      When clients send to node A:
+        | client | command                                      | reply       |
+        | quiet  | CLIENT REPLY OFF                             | nothing yet |
+        | quiet  | SET hello x                                  | nothing yet |
+        | quiet  | WAIT 1 0                                     | nothing yet |
+        | quiet  | MIGRATE 127.0.0.1 <unused.port> hello 0 1000 | nothing yet |
+        | quiet  | SAVE                                         | nothing yet |
+        | quiet  | CLUSTER SAVECONFIG                           | nothing yet |
+        | quiet  | DEL hello                                    | nothing yet |
+        | quiet  | BLPOP queue 0                                | nothing yet |
+      And within 5 node timeouts "EXISTS hello" sent to node A gives integer 0
+      And within 5 node timeouts "CLIENT UNBLOCK <quiet.client> ERROR" sent to node A gives integer 1
+      Then clients send to node A:
+        | client | command         | reply        |
+        | quiet  | CLIENT REPLY ON | simple "OK"  |
+        | quiet  | ECHO heard      | bulk "heard" |
+
+    @id:redirection/waiting/12 @must @since:7.0 @cmd:blmove @cmd:client-tracking
+    Scenario Outline: With <options>, a client that has waited is not told of its own change
+      Given a cluster of 1 primary
+      When clients send to node A:
+        | client | command                      | reply                                  |
+        | mover  | HELLO 3                      | a RESP3 map where "proto" is integer 3 |
+        | mover  | CLIENT TRACKING ON <options> | simple "OK"                            |
+        | mover  | LLEN {k}2                    | integer 0                              |
+        | mover  | BLMOVE {k}1 {k}2 LEFT LEFT 0 | nothing yet                            |
+        | writer | RPUSH {k}1 a                 | integer 1                              |
+        | mover  |                              | bulk "a"                               |
+        | mover  | ECHO quiet                   | bulk "quiet"                           |
+
+      Examples:
+        | options                  |
+        | NOLOOP                   |
+        | NOLOOP BCAST PREFIX {k}2 |
 
   Rule: A client that waits for a key is sent on when its slot is gone, and nothing else changes
 

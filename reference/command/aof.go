@@ -111,13 +111,6 @@ func (e *Engine) RecordFrom(before int, commands []byte) {
 	}
 }
 
-// recordIn appends commands about a database to the file, without sending them to replicas.
-func (e *Engine) recordIn(database int, commands []byte) {
-	if e.file.recording {
-		e.record(&changes{buf: commands, first: database, last: database}, false)
-	}
-}
-
 // record appends commands; together makes them a transaction.
 func (e *Engine) record(c *changes, together bool) {
 	f := &e.file

@@ -5,6 +5,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
 // Requests without an immediate reply. A parked request has not started, because of a pause or because its key is being
@@ -205,6 +206,14 @@ func (e *Engine) Unblock(s *Session) {
 	e.Host.Resume(s)
 }
 
+// lateReply returns the writer for the reply to a request that has waited. CLIENT REPLY suppresses that reply too.
+func (s *Session) lateReply() *resp.Writer {
+	if s.silence != answerAll {
+		return new(resp.Writer)
+	}
+	return &s.Reply
+}
+
 // blockedDeadline returns when the first blocked client times out.
 func (e *Engine) blockedDeadline() clock.Millis {
 	first := Never
@@ -224,11 +233,7 @@ func (e *Engine) expireBlocked() {
 			e.lookAgain(s)
 		}
 		if s.wait.deadline <= e.Now.Mono {
-			mark := len(s.Reply.Buf)
 			s.wait.expired(s)
-			if s.silence != answerAll {
-				s.Reply.Buf = s.Reply.Buf[:mark]
-			}
 			e.Unblock(s)
 		}
 	}
@@ -256,7 +261,7 @@ func (e *Engine) unblockAll() {
 			}
 			continue
 		}
-		s.Reply.Error(errUnblocked)
+		s.lateReply().Error(errUnblocked)
 		e.Unblock(s)
 		e.disconnect(s)
 	}

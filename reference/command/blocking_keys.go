@@ -149,7 +149,7 @@ func (e *Engine) serveWaits() {
 			if s.wait.keys.wants(key, v) && (ok || !e.redirectWait(s)) {
 				e.serveWait(s, key)
 			} else if ok && s.wait.keys != nil && e.Defects.Has(defect.OtherTypeEndsWait) {
-				s.Reply.Error(errWrongType)
+				s.lateReply().Error(errWrongType)
 				e.Unblock(s)
 			}
 		}
@@ -258,7 +258,7 @@ func (e *Engine) sendOthersAway(gone *slot.Set) {
 	}
 	for _, s := range append([]*Session(nil), e.blocked...) {
 		if s.wait.keys != nil && !gone.Has(e.SlotOf(s.wait.keys.keys[0])) {
-			s.Reply.Error(errUnblocked)
+			s.lateReply().Error(errUnblocked)
 			e.Unblock(s)
 		}
 	}

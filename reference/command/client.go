@@ -258,9 +258,10 @@ func clientUnblock(c *Call) {
 		return
 	}
 	if withError && !c.Defects.Has(defect.UnblockErrorIgnored) {
-		mark := len(s.Reply.Buf)
-		s.Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
-		c.stats.countError(s.Reply.Buf[mark:])
+		w := s.lateReply()
+		mark := len(w.Buf)
+		w.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
+		c.stats.countError(w.Buf[mark:])
 		if s.lastCommand != nil {
 			c.stats.of(s.lastCommand).failed++
 		}

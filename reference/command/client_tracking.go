@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -328,7 +329,7 @@ func (e *Engine) invalidate(key []byte) {
 	}
 	for prefix, subscribers := range e.caches.prefixes {
 		if strings.HasPrefix(string(key), prefix) {
-			subscribers.changed[string(key)] = e.caller
+			subscribers.changed[string(key)] = cmp.Or(e.caches.served, e.caller)
 			e.caches.changed = true
 		}
 	}
@@ -346,7 +347,9 @@ func (e *Engine) invalidateReaders(key []byte) {
 		switch {
 		case s == nil || s.tracking == nil || s.tracking.bcast:
 		case s == e.caches.served:
-			e.caches.servedKeys = append(e.caches.servedKeys, append([]byte{}, key...))
+			if !s.tracking.noLoop {
+				e.caches.servedKeys = append(e.caches.servedKeys, append([]byte{}, key...))
+			}
 		case s != e.caller || e.Defects.Has(defect.OwnChangesFirst):
 			e.sendInvalidation(s, func(w *resp.Writer) { writeKeys(w, key) })
 		case !s.tracking.noLoop || e.call[0].Cmd.Group == "scripting" && e.Defects.Has(defect.NoLoopNotInScripts):

@@ -396,9 +396,9 @@ func (e *Engine) ConfigSaved(s *Session, err error) {
 		return
 	}
 	if err != nil {
-		s.Reply.Error("ERR error saving the cluster node config: " + err.Error())
+		s.lateReply().Error("ERR error saving the cluster node config: " + err.Error())
 	} else {
-		s.Reply.Simple("OK")
+		s.lateReply().Simple("OK")
 	}
 	e.Unblock(s)
 }

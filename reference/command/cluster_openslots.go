@@ -135,11 +135,11 @@ func (c *Call) changeSlotOnReplicas(m *cluster.Machine, change slotChange) {
 	f.wants, f.upTo, f.waiting = wants, c.Source.Offset(), true
 	f.then = func(s *Session, reached int) {
 		if reached < wants {
-			s.Reply.Error("NOREPLICAS Not enough good replicas to write.")
+			s.lateReply().Error("NOREPLICAS Not enough good replicas to write.")
 		} else if err := change.carryOut(m, c.Engine.Now); err != nil {
-			s.Reply.Error("ERR " + err.Error())
+			s.lateReply().Error("ERR " + err.Error())
 		} else {
-			s.Reply.Simple("OK")
+			s.lateReply().Simple("OK")
 		}
 	}
 	c.tellReplicas([]byte("REPLCONF"), []byte("GETACK"), []byte("*"))

@@ -67,10 +67,10 @@ func (unread) Function(_ []byte) error              { return nil }
 func (e *Engine) reloaded(s *Session, err error) {
 	if err != nil {
 		e.Host.Warn(err.Error())
-		s.Reply.Error("ERR Error trying to load the RDB dump: " + err.Error())
+		s.lateReply().Error("ERR Error trying to load the RDB dump: " + err.Error())
 		return
 	}
-	s.Reply.Simple("OK")
+	s.lateReply().Simple("OK")
 }
 
 // debugLoadAOF waits until everything recorded is in the file.
@@ -106,9 +106,9 @@ func (e *Engine) answerReaders(err error) {
 	}
 	for _, s := range readers {
 		if err == nil {
-			s.Reply.Simple("OK")
+			s.lateReply().Simple("OK")
 		} else {
-			s.Reply.Error("ERR loading the append-only file: " + err.Error())
+			s.lateReply().Error("ERR loading the append-only file: " + err.Error())
 		}
 		e.Unblock(s)
 	}

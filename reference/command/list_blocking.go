@@ -79,7 +79,7 @@ func (c *Call) waitArg(i int) (clock.Millis, bool) {
 }
 
 // replyNullArray replies to a client that timed out.
-func replyNullArray(s *Session) { s.Reply.NullArray() }
+func replyNullArray(s *Session) { s.lateReply().NullArray() }
 
 // popOrWait is BLPOP and BRPOP.
 func popOrWait(c *Call, from end) {

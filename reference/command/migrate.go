@@ -10,7 +10,6 @@ import (
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/migration"
 	"github.com/clusterspec/clusterspec/reference/rdb"
-	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -171,12 +170,12 @@ func (e *Engine) Migrated(job *migration.Job) {
 		return // the client is gone, or got an error when we became a replica
 	}
 	text, ok := job.Outcome()
-	if ok {
-		s.Reply.Simple(text)
+	if w := s.lateReply(); ok {
+		w.Simple(text)
 	} else {
-		mark := len(s.Reply.Buf)
-		s.Reply.Error(text)
-		e.stats.countError(s.Reply.Buf[mark:])
+		mark := len(w.Buf)
+		w.Error(text)
+		e.stats.countError(w.Buf[mark:])
 	}
 	e.Unblock(s)
 }
@@ -237,16 +236,12 @@ func (e *Engine) touchLost(key []byte) {
 func (e *Engine) DropSlots(slots *slot.Set) {
 	const batch = 1000 // keys per batch
 	keys := make([][]byte, 0, batch)
-	for number := range e.each {
+	for range e.each {
 		for s := range slots.All() {
 			for e.DB.LenSlot(s) > 0 {
 				keys = e.DB.AppendKeysInSlot(keys[:0], s, batch)
 				e.DB.DeleteAll(s, keys, e.touchLost)
-				if e.replica {
-					e.recordIn(number, resp.AppendCommand(nil, append([][]byte{wordDel}, keys...)...))
-				} else {
-					e.propagateLoss(keys, defect.LostStayAtReplicas, defect.LostReturn)
-				}
+				e.propagateLoss(keys, defect.LostStayAtReplicas, defect.LostReturn)
 			}
 		}
 	}

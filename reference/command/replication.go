@@ -67,7 +67,7 @@ type ReplicaLink struct {
 	IP            string // replica-announce-ip; empty: not announced
 	Online        bool   // it receives the stream
 	AckOffset     int64
-	FileOffset    int64        // its fsynced append-only file offset (REPLCONF ACK ... FACK); -1: not reported
+	FileOffset    int64        // its fsynced append-only file offset (REPLCONF ACK ... FACK); 0: not reported
 	AckAt         clock.Millis // mono
 	CapaEOF       bool
 	CapaPSYNC2    bool
@@ -178,7 +178,6 @@ func (c *Call) becomeLink(full bool) {
 	link := c.Session.following.announced
 	link.Online = true
 	link.AckAt = c.Now.Mono
-	link.FileOffset = -1
 	if !full && c.Defects.Has(defect.WaitCountsReturned) {
 		link.AckOffset = math.MaxInt64
 	}
@@ -369,10 +368,10 @@ func (e *Engine) endWait(s *Session) {
 	forFile := s.following.forFile
 	s.following.waiting, s.following.forFile = false, false
 	if forFile {
-		e.answerFileWait(&s.Reply, s)
+		e.answerFileWait(s.lateReply(), s)
 		return
 	}
-	s.Reply.Int(int64(e.replicasWith(s.following.upTo)))
+	s.lateReply().Int(int64(e.replicasWith(s.following.upTo)))
 }
 
 // endWaits replies to the clients for which enough replicas have acknowledged.
@@ -383,7 +382,7 @@ func (e *Engine) endWaits() {
 		case !f.waiting:
 		case f.forFile && f.wantsLocal && e.file.phase == fileOff:
 			f.waiting, f.forFile = false, false
-			s.Reply.Error(errNoFileToWaitFor)
+			s.lateReply().Error(errNoFileToWaitFor)
 			e.Unblock(s)
 		case f.forFile && e.fileHasReached(f), !f.forFile && e.replicasWith(f.upTo) >= f.wants:
 			e.endWait(s)

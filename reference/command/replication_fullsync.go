@@ -263,7 +263,6 @@ func (e *Engine) sendFile(s *Session) int {
 // endFullSync sends the stream that was held back.
 func (e *Engine) endFullSync(s *Session) {
 	link := s.Replica
-	link.full.forget(s)
 	link.full, link.taken, link.Online = nil, 0, true
 	if link.lostAt != 0 {
 		for link.next < link.lostAt {

@@ -121,7 +121,7 @@ func (e *Engine) flushOutgoing() {
 		e.record(forFile, forFile.commands > 1 && !o.apart)
 	}
 	// a replica relays its primary's stream instead
-	if o.commands > 0 && e.follows() && (!e.replica || o.isMessage) {
+	if o.commands > 0 && e.follows() && !e.replica {
 		e.sendOutgoing(o.commands > 1 && !o.apart && !e.Defects.Has(defect.ExecToldInPieces))
 	}
 	o.buf, o.commands, o.apart, o.isMessage = o.buf[:0], 0, false, false

@@ -230,7 +230,7 @@ func (e *Engine) shutdownFailed() {
 	e.ending = nil
 	e.pauses.shutdown = pause{}
 	for _, s := range waiting {
-		s.Reply.Error(errShutdown)
+		s.lateReply().Error(errShutdown)
 		e.Unblock(s)
 	}
 	e.resumeParked()

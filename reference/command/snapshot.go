@@ -346,11 +346,11 @@ func (e *Engine) answerSave(waiting []*Session, saved bool) {
 	for _, s := range waiting {
 		switch {
 		case !saved:
-			s.Reply.Error("ERR")
+			s.lateReply().Error("ERR")
 		case s.wait.reload != nil:
 			e.reloaded(s, e.reload(e.wholeSnapshot(), *s.wait.reload))
 		default:
-			s.Reply.Simple("OK")
+			s.lateReply().Simple("OK")
 		}
 		e.Unblock(s)
 	}

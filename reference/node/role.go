@@ -55,6 +55,5 @@ func (n *Node) resetData() {
 	n.engine.Flush()
 	n.engine.DropLibraries()
 	n.engine.Record(flushAll)
-	n.engine.DropReplicas()
 	n.source.Close(replication.NewID(n.rand))
 }

@@ -75,7 +75,7 @@ func (u *upstream) deactivate() {
 	u.trouble, u.pause, u.takesOver, u.otherShard = "", 0, false, false
 }
 
-// follow sets the primary, or its new address.
+// follow sets the primary, or its new address. The next tick connects to it.
 func (u *upstream) follow(e cluster.Follow) {
 	u.disconnect()
 	u.n.engine.ChangePrimary()
@@ -83,9 +83,6 @@ func (u *upstream) follow(e cluster.Follow) {
 	port := strconv.Itoa(int(e.Port))
 	u.addr, u.shown = joinHostPort(e.IP, port), e.IP+":"+port
 	u.retryAt = u.n.now.Mono
-	if u.n.loading == nil {
-		u.dial()
-	}
 }
 
 // dial connects to the primary.
@@ -118,7 +115,6 @@ func (u *upstream) connected() {
 		cfg.Have = replication.ID{}
 	}
 	u.sink = replication.NewSink(cfg, u.n.now.Mono)
-	u.stream.clear()
 	u.flush()
 }
 
@@ -308,9 +304,6 @@ func (u *upstream) linkState() (up bool, since clock.Millis) {
 
 // describe returns the fields for ROLE and INFO.
 func (u *upstream) describe() command.PrimaryLink {
-	if !u.active {
-		return command.PrimaryLink{}
-	}
 	link := command.PrimaryLink{Addr: u.shown, State: "connect", DownSince: u.downSince, Error: u.trouble}
 	if u.conn != nil {
 		link.State = replication.Connecting.String()

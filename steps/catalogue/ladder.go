@@ -62,7 +62,7 @@ func ReadLadder(files fs.FS) (*Ladder, error) {
 func (l *Ladder) place(s *Scenario) error {
 	means := s.Means()
 	if s.Shape.Nodes() == 1 && len(means) == 0 {
-		s.Phase = cmp.Or(s.Phase, l.holds[s.Feature], l.holds["one node"])
+		s.Phase = cmp.Or(s.Phase, l.holds[s.Feature], l.holds[s.Area+" on one node"], l.holds["one node"])
 	}
 	s.Phase = cmp.Or(s.Phase, l.holds[s.Feature], l.holds[s.Area])
 	for _, name := range means {
