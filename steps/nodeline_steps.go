@@ -3,6 +3,7 @@ package steps
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 )
@@ -12,6 +13,7 @@ import (
 func (w *World) nodeLineStatements() []sentence {
 	return []sentence{
 		{`CLUSTER NODES on ` + who + ` writes the (address|flags) of node ` + one + ` as "([^"]*)"`, w.writesField},
+		{who + ` suspects no node before its ping is a node timeout old`, w.suspectsNoSooner},
 		{`node ` + one + ` refuses to start, perhaps by a failed assertion`, w.refusesByAssertion},
 	}
 }
@@ -39,6 +41,20 @@ func (w *World) writesField(subject, field, name, want string) error {
 			}
 		}
 		return w.checkEqual(m.name, got, want)
+	})
+}
+
+// suspectsNoSooner compares the time of each unanswered ping with the present. A slow machine only makes a ping older.
+func (w *World) suspectsNoSooner(subject string) error {
+	least := w.nodeTimeout * 9 / 10 // servers cache their clocks
+	return w.eachView(subject, func(v *view) error {
+		got := ""
+		for _, l := range v.lines {
+			if age := time.Since(time.UnixMilli(l.PingSent)); l.HasFlag("fail?") && age < least {
+				got = fmt.Sprintf("node %s is suspected %d ms after a ping", w.cluster.nameOf(l.ID), age.Milliseconds())
+			}
+		}
+		return w.check(v.of.name, got == "", got, "no suspicion within a node timeout of the ping")
 	})
 }
 

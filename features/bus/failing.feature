@@ -224,6 +224,16 @@ Feature: Failure reports
       When puppet X answers again
       Then within 2 node timeouts every node lists node X as connected
 
+    @id:bus/failing/22 @must @needs:puppet
+    Scenario: A node waits a whole node timeout for the answer to its ping
+      Given a cluster of 1 primary
+      And a puppet X joins
+      And puppet X claims slot 0 with config epoch 99
+      And within 1 node timeout every node names X as the owner of slot 0
+      When puppet X answers nothing any more
+      Then for 2 node timeouts node A suspects no node before its ping is a node timeout old
+      And within 2 node timeouts node A marks node X as "fail?"
+
   Rule: Every node is pinged before it can become suspected
 
     # A node pings every node whose last PONG is older than half a node timeout. Gossip about a PONG counts too, so the

@@ -83,6 +83,9 @@ func (m *Machine) suspect(p *Peer) bool {
 	if m.defects.Has(defect.DataNoSign) {
 		silence = m.now.Mono - p.pingSentAt
 	}
+	if m.defects.Has(defect.SuspectsEarly) {
+		silence *= 2
+	}
 	if silence <= m.options.NodeTimeout || p.down() || m.defects.Has(defect.NeverSuspects) {
 		return false
 	}

@@ -634,6 +634,7 @@ const (
 	SlotlessAccuse
 	StaysDown
 	RefusingNotSuspected
+	SuspectsEarly
 	PromotedDropsBacklog
 	ReplicaNeedsReplicas
 	PrimaryScriptsRefused
@@ -1985,6 +1986,8 @@ var table = [count]Info{
 		"stays down after the majority has returned, until something else changes the state of the cluster"},
 	RefusingNotSuspected: {"refusing-not-suspected", "failure",
 		"never suspects a node that refuses connections"},
+	SuspectsEarly: {"suspects-early", "failure",
+		"suspects a node half a node timeout after an unanswered ping"},
 	PromotedDropsBacklog: {"promoted-drops-backlog", "failure",
 		"counts its time as a replica for repl-backlog-ttl, and so drops its backlog when it takes over"},
 	ReplicaNeedsReplicas: {"replica-needs-replicas", "failure",
