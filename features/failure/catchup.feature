@@ -274,6 +274,20 @@ Feature: Nodes with outdated data
         | sync_full       | 0     |
         | sync_partial_ok | 0     |
 
+    @id:failure/resync/25 @should @needs:kill @needs:config @cmd:info
+    Scenario: The offset of a primary does not grow by pings while it has no replica
+      Given a cluster of 1 primary with 1 replica each
+      And every replica is in sync
+      And "repl-ping-replica-period" is set to "1" on node A
+      When node A1 is killed
+      And within 2 node timeouts INFO replication on node A says:
+        | field            | value |
+        | connected_slaves | 0     |
+      And INFO replication on node A is noted
+      Then for 2 node timeouts INFO replication on node A has risen by:
+        | field              | value |
+        | master_repl_offset | 0     |
+
     @id:failure/resync/3 @must @needs:proxy @needs:config @cmd:psync
     Scenario: A replica that has missed more writes than the backlog holds receives all data again
       Given a cluster of 1 primary with 1 replica each
