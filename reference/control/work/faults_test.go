@@ -43,6 +43,32 @@ func TestTargetUnknownToSomeNodes(t *testing.T) {
 	}
 }
 
+// TestFailoverWaitsForVoters: votes for a replica that has just restarted are lost until the primaries have reconnected
+// to it. A takeover needs no votes.
+func TestFailoverWaitsForVoters(t *testing.T) {
+	for _, mode := range []string{"", "force", "takeover"} {
+		r := newRedis(3, 1)
+		replica := r.nodes[3]
+		replica.unlinked = true
+		w := newWorld(t, r, 1, 1)
+		id := w.accept(journal.Spec{Kind: journal.Failover, Node: replica.id, Mode: mode})
+		operation := func() *journal.Operation { return w.controllers[0].journal.Operations[id] }
+		if mode != "takeover" {
+			w.until("the controller says that votes are missing", time.Minute, func() bool {
+				return strings.Contains(operation().LastError, "only 0 of 3 primaries reach it")
+			})
+			if replica.primary == "" {
+				t.Errorf("mode %q: the replica was asked to take over", mode)
+			}
+			replica.unlinked = false
+		}
+		w.until("the operation ends", time.Minute, func() bool { return operation().State.Ended() })
+		if op := operation(); op.State != journal.Completed || replica.primary != "" {
+			t.Errorf("mode %q: %s: %s", mode, op.State, op.LastError)
+		}
+	}
+}
+
 // TestReplicaKeepsAnOpenSlot: a replica cannot close a slot, so one that is open there must not block anything.
 func TestReplicaKeepsAnOpenSlot(t *testing.T) {
 	r := newRedis(3, 1)

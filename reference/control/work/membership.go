@@ -252,6 +252,9 @@ func (w *worker) takeOver(id, mode string) (done bool, err error) {
 		case node.IsPrimary():
 			return true, agreed(seen, seen.SlotsOf(id))
 		case asked.IsZero():
+			if err := electable(seen, node); err != nil && mode != "takeover" {
+				return false, err
+			}
 			if _, err := w.tell(node, command); err != nil {
 				return false, err
 			}
@@ -263,4 +266,28 @@ func (w *worker) takeOver(id, mode string) (done bool, err error) {
 			return false, err
 		}
 	}
+}
+
+// electable returns an error unless a majority of the primaries can vote for the replica. A primary votes on its own
+// link to the replica, which it lacks for a moment after the replica has restarted. A replica that has lost an election
+// starts no other for four node timeouts, while each further CLUSTER FAILOVER pauses the clients in vain.
+func electable(seen *topology.Cluster, replica *topology.Member) error {
+	voters, ready := 0, 0
+	for _, primary := range seen.Nodes {
+		if slots := seen.SlotsOf(primary.ID); slots.Empty() {
+			continue
+		}
+		voters++
+		if !primary.Answers {
+			continue
+		}
+		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && !n.IsPrimary() {
+			ready++
+		}
+	}
+	if ready <= voters/2 {
+		return fmt.Errorf("%s needs the votes of a majority, but only %d of %d primaries reach it as a replica",
+			replica.Address, ready, voters)
+	}
+	return nil
 }

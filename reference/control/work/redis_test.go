@@ -24,6 +24,7 @@ type node struct {
 	primary     string // empty for a primary
 	dead        bool
 	back        bool // a supervisor restarts it
+	unlinked    bool // the other nodes have no link to it
 	loading     int  // refuse this many more requests with LOADING
 	leaving     *leaving
 	run         int
@@ -132,8 +133,12 @@ func (r *redis) clusterNodes(n *node) string {
 		} else if other.dead {
 			flags += ",fail"
 		}
-		fmt.Fprintf(&text, "%s %s@1 %s %s 0 0 %d connected", other.id, other.address, flags, primary,
-			max(other.epoch, n.epochs[other.id]))
+		link := "connected"
+		if other.unlinked && other != n {
+			link = "disconnected"
+		}
+		fmt.Fprintf(&text, "%s %s@1 %s %s 0 0 %d %s", other.id, other.address, flags, primary,
+			max(other.epoch, n.epochs[other.id]), link)
 		if slots := owned[other.id]; !slots.Empty() {
 			text.WriteString(" " + strings.ReplaceAll(slots.String(), ",", " "))
 		}
