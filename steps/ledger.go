@@ -17,6 +17,7 @@ type ledger struct {
 	profile  *catalogue.Profile // has known faults to excuse; nil: none
 	target   string
 	order    catalogue.Catalogue
+	pickles  map[string]*catalogue.Scenario // those that run, by their id in godog
 	progress *progress
 
 	mutex   sync.Mutex

@@ -45,11 +45,15 @@ func judge(ctx context.Context, c *candidate, chosen catalogue.Catalogue, l *led
 	if len(runnable) == 0 {
 		return
 	}
-	s := &suite{ledger: l, runnable: map[string]*catalogue.Scenario{}, seed: o.Seed, profile: c.profile,
-		record: o.Record}
-	for _, sc := range runnable {
-		s.runnable[sc.Pickle] = sc
+	pickles, err := runnable.ByPickle(o.Features)
+	if err != nil {
+		for _, sc := range runnable {
+			l.decide(sc, reports.HarnessError, err.Error(), nil)
+		}
+		return
 	}
+	l.pickles = pickles
+	s := &suite{ledger: l, runnable: pickles, seed: o.Seed, profile: c.profile, record: o.Record}
 	atOnce := c.scenariosAtOnce(o)
 	switch {
 	case o.Shuffle:
@@ -111,7 +115,7 @@ func (s *suite) run(ctx context.Context, name string, features fs.FS, runnable c
 	ledgers.Store(name, s.ledger)
 	defer ledgers.Delete(name)
 	options := &godog.Options{
-		FS: features, Paths: []string{"."}, Tags: runnable.Tags(), Format: formatterName,
+		FS: features, Paths: runnable.Files(), Tags: runnable.Tags(), Format: formatterName,
 		Output: io.Discard, NoColors: true,
 		Strict: true, Concurrency: len(runnable) + 1, DefaultContext: ctx, // the queue limits how many run
 	}
@@ -230,10 +234,7 @@ func (l *ledger) beginPickle(s *catalogue.Scenario, p *messages.Pickle) {
 
 // settleStep records the result of a step that godog reports.
 func (l *ledger) settleStep(p *messages.Pickle, step *messages.PickleStep, verdict reports.Verdict, err error) {
-	for _, s := range l.order {
-		if s.Pickle == p.Id {
-			l.settle(s, step.Id, verdict, err)
-			return
-		}
+	if s := l.pickles[p.Id]; s != nil {
+		l.settle(s, step.Id, verdict, err)
 	}
 }

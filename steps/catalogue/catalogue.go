@@ -21,7 +21,7 @@ import (
 // Scenario is one case of the suite with what the runner needs.
 type Scenario struct {
 	reports.Case
-	Pickle string // its id in godog, which is the same each time it parses the files
+	Pickle string // its id in godog if that parses all files; see ByPickle
 	Shape  Shape  // the cluster it begins with
 	Since  string // the Redis version that introduced the behaviour; "" for all versions
 }
@@ -112,6 +112,14 @@ type row struct {
 	line   int64
 }
 
+// lineOf returns the line of a pickle: that of its scenario, or of its row in an outline.
+func (at placed) lineOf(p *messages.Pickle) int {
+	if len(p.AstNodeIds) > 1 {
+		return int(at.rows[p.AstNodeIds[1]].line)
+	}
+	return int(at.line)
+}
+
 // indexFeature returns the position of each scenario by node id.
 func indexFeature(document *messages.GherkinDocument) map[string]placed {
 	index := map[string]placed{}
@@ -149,7 +157,7 @@ func newScenario(
 	at := index[p.AstNodeIds[0]]
 	s := &Scenario{Pickle: p.Id}
 	s.Case = reports.Case{
-		Title: p.Name, Feature: document.Uri, Line: int(at.line), Rule: at.rule,
+		Title: p.Name, Feature: document.Uri, Line: at.lineOf(p), Rule: at.rule,
 		Source: sourceOf(document.Feature.Description),
 	}
 	if err := s.readTags(p.Tags, number > 0); err != nil {
@@ -161,8 +169,7 @@ func newScenario(
 		return nil, err
 	}
 	if len(p.AstNodeIds) > 1 {
-		r := at.rows[p.AstNodeIds[1]]
-		s.ID, s.Line = fmt.Sprintf("%s/%d", s.ID, r.number), int(r.line)
+		s.ID = fmt.Sprintf("%s/%d", s.ID, at.rows[p.AstNodeIds[1]].number)
 	}
 	if err := s.readSteps(p.Steps); err != nil {
 		return nil, err
@@ -294,21 +301,4 @@ func (all Catalogue) Cases() []reports.Case {
 		cases = append(cases, s.Case)
 	}
 	return cases
-}
-
-// Tags returns a tag expression for godog that selects the scenarios by id. It selects all rows of an outline; the
-// runner skips those that are not in the catalogue.
-func (all Catalogue) Tags() string {
-	var ids []string
-	for _, s := range all {
-		if !slices.ContainsFunc(s.Tags, func(tag string) bool { return strings.HasPrefix(tag, "@id:") }) {
-			return "" // all scenarios; the runner skips the others
-		}
-		for _, tag := range s.Tags {
-			if strings.HasPrefix(tag, "@id:") {
-				ids = append(ids, tag)
-			}
-		}
-	}
-	return strings.Join(ids, ",")
 }
