@@ -1,7 +1,7 @@
 package steps
 
 import (
-	_ "embed" // for reads.txt
+	_ "embed" // for data_reads.txt
 	"fmt"
 	"regexp"
 	"slices"
@@ -18,7 +18,7 @@ func (w *World) sameResultStatements() []sentence {
 	}
 }
 
-//go:embed reads.txt
+//go:embed data_reads.txt
 var readsText string
 
 // ways lists how a request can be sent: the names are prefixes of keys.
@@ -54,7 +54,7 @@ var (
 	nullArray  = regexp.MustCompile(`null array`) // scripts reply with the other null of RESP2
 )
 
-// sameInEveryWay runs the sequences of writes.txt in each way, on keys of its own, and compares replies and keys.
+// sameInEveryWay runs the sequences of data_writes.txt in each way, on keys of its own, and compares replies and keys.
 func (w *World) sameInEveryWay(name string) error {
 	m, err := w.node(name)
 	if err != nil {
@@ -171,11 +171,11 @@ func (w *World) inOneWay(m *member, way int, prefix string, requests []string, f
 	return result, err
 }
 
-// muchLater is how much later, in milliseconds, the same request may run in another way. Times to live in writes.txt
+// muchLater is how much later, in milliseconds, the same request may run in another way. Times to live in data_writes.txt
 // are longer.
 const muchLater = 100_000
 
-// readsAreTheSame sends each request of reads.txt about keys of each type to both nodes.
+// readsAreTheSame sends each request of data_reads.txt about keys of each type to both nodes.
 func (w *World) readsAreTheSame(name, other string) error {
 	members, err := w.nodes(name + ", " + other)
 	if err != nil {

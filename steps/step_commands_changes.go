@@ -48,7 +48,7 @@ var (
 	noRequest    = regexp.MustCompile(`^$`)
 )
 
-// everyChangeIsNoticed sends the requests of writes.txt, and compares the keys that they change with those that the
+// everyChangeIsNoticed sends the requests of data_writes.txt, and compares the keys that they change with those that the
 // witness notices. silent matches the requests that nobody notices.
 func (w *World) everyChangeIsNoticed(name, want string, by witness, silent *regexp.Regexp) error {
 	return w.eachSequence(name, func(m *member, prefix string, requests []string) error {

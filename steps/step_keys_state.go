@@ -1,7 +1,7 @@
 package steps
 
 import (
-	_ "embed" // for values.txt
+	_ "embed" // for data_values.txt
 	"fmt"
 	"maps"
 	"regexp"
@@ -34,7 +34,7 @@ func (w *World) portraitStatements() []sentence {
 	}
 }
 
-//go:embed values.txt
+//go:embed data_values.txt
 var valuesText string
 
 // awkwardTexts returns strings that a server may take for numbers, or that are at the limits of how it stores strings.

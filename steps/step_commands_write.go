@@ -1,7 +1,7 @@
 package steps
 
 import (
-	_ "embed" // for writes.txt
+	_ "embed" // for data_writes.txt
 	"fmt"
 	"regexp"
 	"slices"
@@ -23,7 +23,7 @@ func (w *World) everyWriteStatements() []sentence {
 	}
 }
 
-//go:embed writes.txt
+//go:embed data_writes.txt
 var writesText string
 
 // writeSequence is a list of requests that belong together, and the commands that they test.
@@ -32,7 +32,7 @@ type writeSequence struct {
 	requests []string
 }
 
-// writeSequences returns those of writes.txt, which describes its format.
+// writeSequences returns those of data_writes.txt, which describes its format.
 func writeSequences() []writeSequence { return sequencesIn(writesText) }
 
 func sequencesIn(text string) (all []writeSequence) {

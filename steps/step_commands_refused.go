@@ -1,7 +1,7 @@
 package steps
 
 import (
-	_ "embed" // for refused.txt
+	_ "embed" // for data_refused.txt
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +16,7 @@ func (w *World) refusedStatements() []sentence {
 	}
 }
 
-//go:embed refused.txt
+//go:embed data_refused.txt
 var refusedText string
 
 // quiet notices whatever a request changes: keys, expiries, events, invalidations and the number of changes.
@@ -84,7 +84,7 @@ func (q *quiet) during(keys []string, requests [][]string) error {
 	return q.w.check(q.m.name, false, "after one of "+strings.Join(texts, ", ")+found, "no change")
 }
 
-// unmetChangesNothing sends the requests of refused.txt.
+// unmetChangesNothing sends the requests of data_refused.txt.
 func (w *World) unmetChangesNothing(name string) error {
 	m, err := w.node(name)
 	if err != nil {
@@ -134,7 +134,7 @@ var typed = [][]string{
 	{"ZADD", "", "1", "a", "2", "b"}, {"XADD", "", "1-1", "a", "1"},
 }
 
-// wrongTypeChangesNothing runs each request of writes.txt with a key of another type in place of each of its keys. It
+// wrongTypeChangesNothing runs each request of data_writes.txt with a key of another type in place of each of its keys. It
 // tells by a first try on copies of the keys which of these are refused.
 func (w *World) wrongTypeChangesNothing(name string) error {
 	var q *quiet
