@@ -3,11 +3,9 @@ package steps
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
-
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
@@ -100,49 +98,7 @@ func (c *client) close() {
 	}
 }
 
-// words splits a command at spaces. An argument in double quotes may contain spaces or be empty.
-func words(command string) ([]string, error) {
-	var all []string
-	for rest := strings.TrimSpace(command); rest != ""; rest = strings.TrimLeft(rest, " ") {
-		if rest[0] != '"' {
-			word, after, _ := strings.Cut(rest, " ")
-			all, rest = append(all, word), after
-			continue
-		}
-		end := strings.IndexByte(rest[1:], '"')
-		if end < 0 {
-			return nil, nonsense("%s has a quote that does not end", command)
-		}
-		all, rest = append(all, rest[1:1+end]), rest[end+2:]
-	}
-	if len(all) == 0 {
-		return nil, nonsense("an empty command")
-	}
-	return all, nil
-}
-
 // checkAccepted checks that the reply to a request is not an error.
 func (w *World) checkAccepted(m *member, request []string, reply wireValue) error {
 	return w.check(m.name, !reply.IsError(), brief(reply)+" in answer to "+commandText(request), "no error")
-}
-
-// commandText returns a command as one readable line.
-func commandText(args []string) string {
-	const longest = 120
-	var line strings.Builder
-	for i, arg := range args {
-		if line.Len() > longest {
-			break
-		}
-		if i > 0 {
-			line.WriteByte(' ')
-		}
-		line.WriteString(arg)
-	}
-	text := wire.Value{Kind: wire.Bulk, Text: line.String()}.Head(longest + len("bulk "))
-	text = strings.TrimPrefix(text, "bulk ")
-	if len(text) > longest {
-		text = text[:longest] + `..."`
-	}
-	return text
 }

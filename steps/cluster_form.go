@@ -3,7 +3,6 @@ package steps
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -13,16 +12,6 @@ import (
 
 // This file forms a cluster as an administrator does: assign epochs and slots, MEET, REPLICATE, and wait until all
 // nodes agree.
-
-// pollInterval is the time between two attempts while the suite waits for something, at first.
-const pollInterval = 25 * time.Millisecond
-
-// nextPoll returns the time to the next attempt. What has taken long is asked for less often, since every answer costs
-// the nodes processor time.
-func nextPoll(waited time.Duration) time.Duration {
-	const part, longest = 10, 4 * pollInterval
-	return min(max(pollInterval, waited/part), longest)
-}
 
 // formingTimeouts is how many node timeouts a cluster may take to form, and formingFloor the least time it gets.
 // Whatever the node timeout, Redis delays a primary's first service by two seconds and may take seconds to start the
@@ -187,109 +176,6 @@ func (c *cluster) awaitShards(ctx context.Context) error {
 		return nil
 	})
 	return ctx.Err()
-}
-
-// isHealthy returns the first problem of the cluster.
-func (c *cluster) isHealthy(ctx context.Context) error {
-	if c.shape.Alone || c.keysOnly {
-		return c.servesKeys(ctx)
-	}
-	if err := c.eachView(ctx, (*view).problem); err != nil {
-		return err
-	}
-	if err := c.eachView(ctx, c.shapeProblem); err != nil {
-		return err
-	}
-	for _, m := range c.members {
-		if err := m.isServing(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// shapeProblem says where a view differs from the requested shape, or returns "".
-func (c *cluster) shapeProblem(v *view) string {
-	for i, m := range c.members {
-		role, slots := "primary", ""
-		if i < c.shape.Primaries {
-			slots = c.shape.Slots(i).String()
-		}
-		if primary := c.shape.PrimaryOf(m.name); primary != "" {
-			role = "replica of " + primary
-		}
-		if v.role(m.name) != role || v.slotsOf(m.name) != slots {
-			return fmt.Sprintf("%s says %s is a %s with slots %q, and it should be a %s with slots %q",
-				v.of.name, m.name, v.role(m.name), v.slotsOf(m.name), role, slots)
-		}
-	}
-	return ""
-}
-
-// hasOtherRoles reports whether replicas have taken over since the cluster was formed, which happens if the machine
-// stalls while the cluster is idle.
-func (c *cluster) hasOtherRoles(ctx context.Context, within time.Duration) bool {
-	if c.shape.Alone || c.keysOnly || c.shape.Replicas == 0 {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, within)
-	defer cancel()
-	return c.eachView(ctx, c.shapeProblem) != nil
-}
-
-// isServing returns why a node is not ready.
-func (m *member) isServing(ctx context.Context) error {
-	info, err := m.info(ctx, "CLUSTER", "INFO")
-	if err != nil {
-		return err
-	}
-	if info["cluster_state"] != "ok" {
-		return fmt.Errorf("%s reports cluster_state %q", m.name, info["cluster_state"])
-	}
-	replication, err := m.info(ctx, "INFO", "replication")
-	if err != nil && !isMissingCommand(err) {
-		return err
-	}
-	if replication["role"] == "slave" && replication["master_link_status"] != "up" {
-		return fmt.Errorf("%s is a replica whose link to its primary is %q", m.name, replication["master_link_status"])
-	}
-	return nil
-}
-
-// agreedConfig returns the configuration of all nodes, with epochs, or an error if they differ.
-func (c *cluster) agreedConfig(ctx context.Context) (string, error) {
-	agreed := ""
-	if c.shape.Alone {
-		return c.ownConfig(ctx), nil
-	}
-	err := c.eachView(ctx, func(v *view) string {
-		own := v.configuration() + v.epochs()
-		if agreed == "" {
-			agreed = own
-		}
-		if own != agreed {
-			return fmt.Sprintf("%s says\n%s\nand %s says\n%s", v.of.name, own, c.members[0].name, agreed)
-		}
-		return ""
-	})
-	if c.keysOnly {
-		return "", nil
-	}
-	return agreed, err
-}
-
-// eachView returns the first problem in the view of any node.
-func (c *cluster) eachView(ctx context.Context, trouble func(*view) string) error {
-	for _, m := range c.members {
-		v, err := c.view(ctx, m)
-		if err != nil {
-			return err
-		}
-		if text := trouble(v); text != "" {
-			return errors.New(text)
-		}
-	}
-	return nil
 }
 
 // await polls until holds returns nil or ctx ends; then it returns the last error.

@@ -168,3 +168,35 @@ func (v *view) problem() string {
 	}
 	return ""
 }
+
+// own returns the node's own line. Its id may have changed.
+func (v *view) own() wire.NodeLine {
+	i := slices.IndexFunc(v.lines, func(l wire.NodeLine) bool { return l.HasFlag("myself") })
+	if i < 0 {
+		return wire.NodeLine{}
+	}
+	return v.lines[i]
+}
+
+// owners returns the owner of each slot, or "".
+func (v *view) owners() *slotMap {
+	if v.slotOwners != nil {
+		return v.slotOwners
+	}
+	v.slotOwners = new(slotMap)
+	for _, l := range v.lines {
+		name := v.c.nameOf(l.ID)
+		for _, r := range l.Slots {
+			v.slotOwners.set(r, name)
+		}
+	}
+	return v.slotOwners
+}
+
+// lists reports whether the view has a line for an id.
+func (v *view) lists(id string) bool {
+	return slices.ContainsFunc(v.lines, func(l wire.NodeLine) bool { return l.ID == id })
+}
+
+// knows reports whether the node of the view is connected to another.
+func (v *view) knows(other *view) bool { return v.state(other.of.name) == "connected" }

@@ -1,12 +1,12 @@
 package steps
 
 import (
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
@@ -142,11 +142,40 @@ func keysOfSlots(count int, slots wire.SlotRange, ending string) []string {
 	return keys
 }
 
-// quoted splits `"a", "b"`.
-func quoted(text string) []string {
-	var all []string
-	for _, part := range strings.Split(text, ", ") {
-		all = append(all, strings.Trim(part, `"`))
+// keyOfSlot returns the first of the keys k0, k1, ... in a slot.
+func keyOfSlot(slot int) string {
+	for i := 0; ; i++ {
+		if key := "k" + itoa(i); wire.SlotOf(key) == slot {
+			return key
+		}
 	}
-	return all
+}
+
+// randomText returns random bytes.
+func randomText(r *rand.Rand, bytes int) string {
+	text := make([]byte, 0, bytes+8)
+	for len(text) < bytes {
+		text = binary.LittleEndian.AppendUint64(text, r.Uint64())
+	}
+	return string(text[:bytes])
+}
+
+// held returns the keys that each node holds, sorted.
+func (w *World) held(members []*member) (map[*member][]string, error) {
+	all := map[*member][]string{}
+	for _, m := range members {
+		value, err := w.client("first").do(m, "KEYS", "*")
+		if err != nil {
+			return nil, err
+		}
+		keys, err := m.items(value, "KEYS", "*")
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range keys {
+			all[m] = append(all[m], item.Text)
+		}
+		slices.Sort(all[m])
+	}
+	return all, nil
 }

@@ -2,6 +2,7 @@ package steps
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -294,4 +295,76 @@ func (k *valueKind) content(value, expires wireValue) content {
 	}
 	at, _ := expires.Int()
 	return content{k.name, parts, at}
+}
+
+// pipeliner sends commands about keys to the cluster or to one node, and returns the replies.
+type pipeliner interface {
+	pipeline(keys []string, command func(key string) []string) ([]wireValue, error)
+}
+
+// nodeReader reads from one node, which may be a replica.
+type nodeReader struct {
+	w *World
+	m *member
+}
+
+func (n nodeReader) pipeline(keys []string, command func(string) []string) ([]wireValue, error) {
+	commands := [][]string{{"READONLY"}}
+	for _, key := range keys {
+		commands = append(commands, command(key))
+	}
+	values, err := n.w.client("read-only").pipeline(n.m, commands...)
+	if err != nil {
+		return nil, err
+	}
+	return values[1:], nil
+}
+
+// contents reads keys of all types. Missing keys are left out.
+func (w *World) contents(from pipeliner, keys []string) (map[string]content, error) {
+	types, err := from.pipeline(keys, func(key string) []string { return []string{"TYPE", key} })
+	if err != nil {
+		return nil, err
+	}
+	found := map[string]*valueKind{}
+	for i, key := range keys {
+		found[key] = kindNamed(types[i].Text)
+	}
+	values, err := from.pipeline(keys, func(key string) []string {
+		if found[key] == nil {
+			return []string{"TYPE", key}
+		}
+		return found[key].read(key)
+	})
+	if err != nil {
+		return nil, err
+	}
+	expires, err := from.pipeline(keys, func(key string) []string { return []string{"PEXPIRETIME", key} })
+	if err != nil {
+		return nil, err
+	}
+	contents := map[string]content{}
+	for i, key := range keys {
+		if found[key] != nil {
+			contents[key] = found[key].content(values[i], expires[i])
+		}
+	}
+	return contents, nil
+}
+
+// checkContents reports the first key whose value differs, or whose expiry differs by more than slack milliseconds.
+func (w *World) checkContents(m string, got, want map[string]content, slack int64) error {
+	for _, key := range slices.Sorted(maps.Keys(want)) {
+		g, x := got[key], want[key]
+		same := g.hasValueOf(x) && max(g.expires-x.expires, x.expires-g.expires) <= slack
+		var found, wanted string
+		if !same { // formatting all values would take long
+			found, wanted = fmt.Sprintf("key %q: %s", key, cut(g.String())),
+				fmt.Sprintf("key %q: %s", key, cut(x.String()))
+		}
+		if err := w.check(m, same, found, wanted); err != nil {
+			return err
+		}
+	}
+	return nil
 }

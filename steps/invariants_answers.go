@@ -102,30 +102,6 @@ func (v *view) agreesWithSlots(ctx context.Context) error {
 	return nil
 }
 
-// own returns the node's own line. Its id may have changed.
-func (v *view) own() wire.NodeLine {
-	i := slices.IndexFunc(v.lines, func(l wire.NodeLine) bool { return l.HasFlag("myself") })
-	if i < 0 {
-		return wire.NodeLine{}
-	}
-	return v.lines[i]
-}
-
-// owners returns the owner of each slot, or "".
-func (v *view) owners() *slotMap {
-	if v.slotOwners != nil {
-		return v.slotOwners
-	}
-	v.slotOwners = new(slotMap)
-	for _, l := range v.lines {
-		name := v.c.nameOf(l.ID)
-		for _, r := range l.Slots {
-			v.slotOwners.set(r, name)
-		}
-	}
-	return v.slotOwners
-}
-
 // misnames describes a node that another command lists in a role which CLUSTER NODES does not give it, or returns "".
 func (v *view) misnames(id string, isPrimary bool) string {
 	role, flag := "a replica", "slave"
@@ -185,4 +161,12 @@ func (v *view) agreesWithShards(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// answersAgree waits until each node gives the same information in all its answers.
+func (w *World) answersAgree() error {
+	if w.cluster.shape.Nodes() == 1 {
+		return nil
+	}
+	return w.eventually(func() error { return w.cluster.answersAgree(w.ctx) })
 }

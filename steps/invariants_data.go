@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -268,20 +267,4 @@ func describeKeys(keys, others []string) string {
 		}
 	}
 	return fmt.Sprintf("%d keys", len(keys))
-}
-
-// eventually polls until holds returns nil, for as long as a cluster may take to settle.
-func (w *World) eventually(holds func() error) error {
-	began := time.Now()
-	for deadline := began.Add(quietTimeouts * w.nodeTimeout); ; {
-		err := holds()
-		if err == nil || time.Now().After(deadline) {
-			return err
-		}
-		select {
-		case <-w.ctx.Done():
-			return errInterrupted
-		case <-time.After(nextPoll(time.Since(began))):
-		}
-	}
 }

@@ -58,3 +58,19 @@ func (e *epochs) problem() string {
 	defer e.mutex.Unlock()
 	return e.decrease
 }
+
+// epochsNeverDecrease reads the epochs once more and reports any decrease during the scenario. CLUSTER RESET HARD gives
+// a node a new id and new epochs.
+func (w *World) epochsNeverDecrease() error {
+	for _, m := range w.cluster.running() {
+		id, err := m.askText(w.ctx, "CLUSTER", "MYID")
+		if err != nil {
+			continue // no answer, nothing to compare
+		}
+		m.info(w.ctx, "CLUSTER", "INFO")
+		if text := m.epochs.problem(); text != "" && id == m.id {
+			return violated(m.name, "node %s: %s", m.name, text)
+		}
+	}
+	return nil
+}

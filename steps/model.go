@@ -12,19 +12,6 @@ import (
 
 // Steps that send random requests, and compare each reply with that of a small model of the data.
 
-func (w *World) modelStatements() []sentence {
-	return []sentence{
-		{`(\d+) random requests for (strings|numbers|lists|sets|sorted sets|streams) on node ` + one +
-			` are answered as computed`, w.answersLikeModel},
-		{`(\d+) random requests and transactions on node ` + one + ` are answered or redirected as computed`,
-			w.redirectsLikeModel},
-		{`(\d+) random frames and orders change node ` + one + ` as computed`, w.followsBusModel},
-		{`HyperLogLogs on node ` + one + ` count the same, in whatever order elements are added and merged:`,
-			w.countsInAnyOrder},
-		{`(\d+) random searches on node ` + one + ` find exactly the places within the distance`, w.findsPlaces},
-	}
-}
-
 // model has the data of a few keys.
 type model interface {
 	// next makes a random request, carries it out, and returns the expected reply as replyText writes it.
@@ -39,41 +26,6 @@ var newModel = map[string]func(keys []string) model{
 	"sets":        func(keys []string) model { return &setModel{keys: keys, data: map[string]map[string]bool{}} },
 	"sorted sets": func(keys []string) model { return newZSetModel(keys) },
 	"streams":     func(keys []string) model { return newStreamModel(keys[0]) },
-}
-
-// answersLikeModel sends all requests in one pipeline. An error names the seed and the data before the request.
-func (w *World) answersLikeModel(count int, kind, name string) error {
-	m, tag, err := w.nodeWithTag(name)
-	if err != nil {
-		return err
-	}
-	keys := []string{"{" + tag + "}a", "{" + tag + "}b", "{" + tag + "}c"}
-	if _, err := w.client("first").do(m, append([]string{"DEL"}, keys...)...); err != nil {
-		return err
-	}
-	r, now := w.chance(), newModel[kind](keys)
-	requests, want := make([][]string, count), make([]string, count)
-	for i := range requests {
-		requests[i], want[i] = now.next(r)
-	}
-	replies, err := w.client("first").pipeline(m, requests...)
-	if err != nil {
-		return err
-	}
-	for i, reply := range replies {
-		got := replyText(reply, strings.HasPrefix(want[i], "any order"))
-		if got == want[i] {
-			w.checks++
-			continue
-		}
-		r, before := w.chance(), newModel[kind](keys)
-		for range i {
-			before.next(r)
-		}
-		return inRow(requests[i], w.check(name, false, fmt.Sprintf("%s, for request %d of --seed %d after %s", got, i+1,
-			w.seed, fmt.Sprint(before)), want[i]))
-	}
-	return nil
 }
 
 // Replies as text: integers as they are, texts in quotes, arrays in brackets, and these words.

@@ -103,19 +103,3 @@ func (t *trace) since(began time.Time) (all []reports.Exchange, dropped int) {
 }
 
 func millisSince(began, at time.Time) int64 { return max(0, at.Sub(began).Milliseconds()) }
-
-func cut(text string) string { return cutTo(text, traceBytes) }
-
-// brief shortens a reply for the report.
-func brief(reply wire.Value) string { return cut(reply.Head(traceBytes)) }
-
-// cutTo shortens a text to a number of bytes without splitting a rune.
-func cutTo(text string, bytes int) string {
-	if len(text) <= bytes {
-		return text
-	}
-	for bytes > 0 && text[bytes]&0xc0 == 0x80 {
-		bytes--
-	}
-	return text[:bytes] + "…"
-}

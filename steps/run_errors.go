@@ -98,3 +98,8 @@ func verdictOf(err error) reports.Verdict {
 	}
 	return reports.HarnessError
 }
+
+// nonsense returns the error of an invalid step: the features are wrong, not the target.
+func nonsense(format string, args ...any) error {
+	return fmt.Errorf("invalid step: "+format, args...)
+}

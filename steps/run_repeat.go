@@ -1,9 +1,12 @@
 package steps
 
 import (
+	"context"
 	"fmt"
+	"slices"
 
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
 // mergeRuns merges a scenario's results of several runs into one. Equal verdicts stay; a scenario that both passed and
@@ -46,4 +49,62 @@ func mergeWaits(runs []reports.Result) []reports.Wait {
 		}
 	}
 	return waits
+}
+
+// judgeRepeatedly runs the scenarios on a target as often as requested, and then retries those that failed.
+func judgeRepeatedly(
+	ctx context.Context, c *candidate, chosen catalogue.Catalogue, p *progress, o *Options,
+) []reports.Result {
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	var stalls stalls
+	if !o.Once {
+		stalls.most, stalls.lateness = c.nodeTimeout/harmfulLateness, o.lateness
+		stalls.forming = o.timeToForm(c.nodeTimeout)
+		go stalls.watch(watching)
+	}
+	runs := map[string][]reports.Result{}
+	run := func(chosen catalogue.Catalogue) {
+		settled := rerunStalled(chosen, &stalls, func(chosen catalogue.Catalogue, again int) []reports.Result {
+			if again > 0 {
+				p.expect(len(chosen))
+			}
+			l := newLedger(c.report.Name, chosen, p)
+			l.profile = c.profile
+			judge(ctx, c, chosen, l, o)
+			return l.results()
+		})
+		for id, r := range settled {
+			runs[id] = append(runs[id], r)
+		}
+	}
+	for range o.rounds() {
+		if run(chosen); ctx.Err() != nil {
+			break
+		}
+	}
+	for range o.Retry {
+		failed := slices.DeleteFunc(slices.Clone(chosen),
+			func(s *catalogue.Scenario) bool { return !onlyFailed(runs[s.ID]) })
+		if len(failed) == 0 || ctx.Err() != nil {
+			break
+		}
+		p.expect(len(failed))
+		run(failed)
+	}
+	var all []reports.Result
+	for _, s := range chosen {
+		if own := runs[s.ID]; len(own) > 0 {
+			all = append(all, mergeRuns(own))
+		}
+	}
+	return all
+}
+
+// onlyFailed reports whether a scenario has started and failed in every run. Scenarios that need a missing ability are
+// not retried.
+func onlyFailed(runs []reports.Result) bool {
+	return len(runs) > 0 &&
+		!slices.ContainsFunc(runs,
+			func(r reports.Result) bool { return r.Verdict != reports.Fail || len(r.Steps) == 0 })
 }

@@ -9,7 +9,7 @@ import (
 
 // Steps that check what the rules of users mean for every command that COMMAND names.
 
-func (w *World) everyRuleStatements() []sentence {
+func (w *World) aclCommandStatements() []sentence {
 	return []sentence{
 		{`by the rules of users, node ` + one + ` allows and refuses every command as COMMAND describes it`,
 			w.rulesFitCommands},

@@ -12,6 +12,19 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
+func (w *World) aofActions() []sentence {
+	return []sentence{
+		{`the append-only file of node ` + one + ` ends (\d+) bytes earlier`, w.cutAppendOnlyFile},
+		{`the append-only file of node ` + one + ` is continued with:`, w.continueAppendOnlyFile},
+	}
+}
+
+func (w *World) aofStatements() []sentence {
+	return []sentence{
+		{`the append-only file of node ` + one + ` ends with(, in any order)?:`, w.appendOnlyFileEndsWith},
+	}
+}
+
 // lastIncrement matches the last file in the manifest of an append-only file, which has the latest writes.
 var lastIncrement = regexp.MustCompile(`(?s).*file (\S+) seq \d+ type i`)
 

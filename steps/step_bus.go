@@ -1,13 +1,17 @@
 package steps
 
 import (
+	"context"
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/puppet"
+	"github.com/clusterspec/clusterspec/compose/secure"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
@@ -268,4 +272,17 @@ func (b *busState) close() {
 	if b.link != nil {
 		b.link.Close()
 	}
+}
+
+// dialBus opens a connection to a node's bus port.
+func dialBus(ctx context.Context, m *member) (net.Conn, error) {
+	var dialer net.Dialer
+	conn, err := dialer.DialContext(ctx, "tcp", m.busAddr())
+	if dials, _ := secure.In(ctx).Peer(); dials != nil && err == nil {
+		conn = tls.Client(conn, dials)
+	}
+	if err == nil {
+		err = conn.SetDeadline(time.Now().Add(clientLimit))
+	}
+	return conn, err
 }

@@ -1,8 +1,6 @@
 package steps
 
 import (
-	"cmp"
-	"context"
 	"strings"
 
 	"github.com/cucumber/godog"
@@ -108,25 +106,6 @@ func (w *World) replyIs(text string) error {
 		return nonsense("nothing was sent yet")
 	}
 	return w.judge(w.last.from, w.last.value, text)
-}
-
-// judge compares a reply with what the step expects, or with the reply that the target's profile has instead.
-func (w *World) judge(m *member, value wireValue, text string) error {
-	text = cmp.Or(w.otherReplies[text], text)
-	resolved, err := w.resolve(text)
-	if err != nil {
-		return err
-	}
-	want, err := parseExpectation(m.adaptExpectation(resolved, value))
-	if err != nil {
-		return err
-	}
-	err = w.check(m.name, want.matches(value), value.String(), want.text)
-	// a request with a wrong number of arguments does not show that the command is missing
-	if f, failed := err.(*failure); failed && !strings.Contains(want.text, "wrong number of arguments") {
-		f.Absent = missingCommandIn(w.last.request, value)
-	}
-	return err
 }
 
 func (w *World) sendsAll(which, name string, table *godog.Table) error {
@@ -278,18 +257,4 @@ func (w *World) readOnlyClientReads(name, value, key string) error {
 
 func (w *World) everyNodeAnswers(table *godog.Table) error {
 	return w.each("every node", func(m *member) error { return w.sendsAll("a", m.name, table) })
-}
-
-// keyOfSlot returns the first of the keys k0, k1, ... in a slot.
-func keyOfSlot(slot int) string {
-	for i := 0; ; i++ {
-		if key := "k" + itoa(i); wire.SlotOf(key) == slot {
-			return key
-		}
-	}
-}
-
-// limited returns a context for one command of a client.
-func (w *World) limited() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(w.ctx, clientLimit)
 }

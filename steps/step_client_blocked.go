@@ -10,19 +10,12 @@ import (
 
 // Steps with several blocked clients: which is served first, with what reply, and which stay blocked.
 
-func (w *World) waitersActions() []sentence {
+func (w *World) blockedClientActions() []sentence {
 	return []sentence{{`clients send to node ` + one + ` one after the other, and wait:`, w.waitTogether}}
 }
 
-func (w *World) waitersStatements() []sentence {
+func (w *World) blockedClientStatements() []sentence {
 	return []sentence{{`the clients that wait are answered:`, w.waitersAreAnswered}}
-}
-
-// waitingClient is a blocked client. Features use its name, and <name.client> for its client id.
-type waitingClient struct {
-	waiting
-	name string
-	id   string
 }
 
 // waitTogether waits until each client is blocked before it starts the next, so that their order is certain.
@@ -80,14 +73,6 @@ func (w *World) addWaiter(m *member, name string, args []string) error {
 	return w.check(m.name, false, x.said(), "client "+name+" waits")
 }
 
-// said describes the reply to a client, or that there is none.
-func (x *waitingClient) said() string {
-	if x.got != nil {
-		return x.got.String()
-	}
-	return x.absence()
-}
-
 // waitersAreAnswered checks the clients of a table, first those that expect a reply.
 func (w *World) waitersAreAnswered(table *godog.Table) error {
 	for _, silent := range []bool{false, true} {
@@ -112,15 +97,6 @@ func (w *World) waitersAreAnswered(table *godog.Table) error {
 			if err != nil {
 				return err
 			}
-		}
-	}
-	return nil
-}
-
-func (w *World) waiter(name string) *waitingClient {
-	for _, x := range w.waiters {
-		if x.name == name {
-			return x
 		}
 	}
 	return nil

@@ -17,7 +17,7 @@ import (
 // library matches the name of a client library: "redis-py".
 const library = `([a-z]+(?:-[a-z]+)?)`
 
-func (w *World) libraryActions() []sentence {
+func (w *World) clientLibraryActions() []sentence {
 	return []sentence{
 		{`an application with ` + library + ` that is told of node ` + one + ` alone`, w.startsApplication},
 		{`an application with ` + library + ` under a supervisor that is told of node ` + one + ` alone`,
@@ -31,7 +31,7 @@ func (w *World) libraryActions() []sentence {
 	}
 }
 
-func (w *World) libraryStatements() []sentence {
+func (w *World) clientLibraryStatements() []sentence {
 	return []sentence{
 		{`the application writes (\d+) keys`, w.applicationWrites},
 		{`the application writes (\d+) keys of slots (\d+)-(\d+)`, w.applicationWritesSlots},

@@ -13,11 +13,11 @@ import (
 // Steps with several clients that have names. Each has one connection, on which it receives replies, messages and
 // invalidations in their order.
 
-func (w *World) conditionsActions() []sentence {
+func (w *World) namedClientActions() []sentence {
 	return []sentence{{`clients send to node ` + one + `:`, w.namedClientsSend}}
 }
 
-func (w *World) conditionsStatements() []sentence {
+func (w *World) namedClientStatements() []sentence {
 	return []sentence{
 		{`CLIENT LIST on node ` + one + ` shows:`, w.clientListShows},
 		{`node ` + one + ` has no room for another client`, w.hasNoRoom},

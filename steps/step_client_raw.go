@@ -11,7 +11,7 @@ import (
 
 // Steps for replies that come later or never: blocking commands, and bytes that no regular client sends.
 
-func (w *World) rawActions() []sentence {
+func (w *World) rawClientActions() []sentence {
 	return []sentence{
 		{`a client sends "([^"]*)" to node ` + one + ` and waits`, w.sendsAndWaits},
 		{`a client sends the bytes (".*") to node ` + one, w.sendsBytes},
@@ -21,30 +21,13 @@ func (w *World) rawActions() []sentence {
 	}
 }
 
-func (w *World) rawStatements() []sentence {
+func (w *World) rawClientStatements() []sentence {
 	return []sentence{
 		{`the answer is (.+)`, w.answerIs},
 		{`there is no answer yet`, w.noAnswerYet},
 		{`no other answer follows`, w.noOtherAnswer},
 		{`the connection is closed`, w.connectionIsClosed},
-	}
-}
-
-// waiting is a connection that waits for a reply.
-type waiting struct {
-	on    *member
-	conn  *wire.Conn
-	spare *wire.Conn // for the next client that blocks on this node, or nil
-	asked []string   // the request, or nil if it was sent as bytes
-	got   *wireValue
-	err   error // why the connection ended
-}
-
-func (x *waiting) close() {
-	for _, conn := range []*wire.Conn{x.conn, x.spare} {
-		if conn != nil {
-			conn.Close()
-		}
+		{`the client that monitors is shown "([^"]*)"`, w.isMonitored},
 	}
 }
 
@@ -144,22 +127,6 @@ func (w *World) sendsRest(text string) error {
 	return w.silence(w.waiting.on, w.waiting.conn.SendRaw([]byte(bytes)))
 }
 
-// look reads the reply, if it arrives in time.
-func (x *waiting) look(ctx context.Context, limit time.Duration) {
-	if x.got != nil || x.err != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	value, err := x.conn.Receive(ctx)
-	switch {
-	case err == nil:
-		x.got = &value
-	case isReset(err):
-		x.err = err
-	}
-}
-
 func (w *World) answerIs(want string) error {
 	x := &w.waiting
 	if x.conn == nil {
@@ -170,13 +137,6 @@ func (w *World) answerIs(want string) error {
 		return w.check(x.on.name, false, x.absence(), want)
 	}
 	return w.judge(x.on, *x.got, want)
-}
-
-func (x *waiting) absence() string {
-	if x.err != nil {
-		return "no answer: " + x.err.Error()
-	}
-	return "no answer"
 }
 
 func (w *World) noAnswerYet() error {
@@ -229,4 +189,30 @@ func (w *World) connectionIsClosed() error {
 		x.err = err
 	}
 	return w.check(x.on.name, isReset(x.err), x.err.Error(), "the end of the connection")
+}
+
+// isMonitored reads on after the answer to MONITOR until a line ends with the command.
+func (w *World) isMonitored(command string) error {
+	x := &w.waiting
+	if x.conn == nil || x.got == nil {
+		return nonsense("no client has sent MONITOR and got its answer")
+	}
+	args, err := w.command(command)
+	if err != nil {
+		return err
+	}
+	for i, arg := range args {
+		args[i] = strconv.Quote(arg)
+	}
+	shown, last := "] "+strings.Join(args, " "), "nothing"
+	for {
+		next := waiting{on: x.on, conn: x.conn}
+		next.look(w.ctx, lookLimit)
+		if next.got == nil {
+			return w.check(x.on.name, false, last, "a line with "+shown)
+		}
+		if last = next.got.String(); next.got.Kind == wire.Simple && strings.HasSuffix(next.got.Text, shown) {
+			return w.check(x.on.name, true, "")
+		}
+	}
 }

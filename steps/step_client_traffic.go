@@ -2,20 +2,16 @@ package steps
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
-	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-func (w *World) trafficActions() []sentence {
+func (w *World) backgroundClientActions() []sentence {
 	return []sentence{
 		{`(\d+) clients write to and read from those slots without pause`,
 			func(count int) error { return w.startClients(count, retryNever) }},
@@ -28,7 +24,7 @@ func (w *World) trafficActions() []sentence {
 	}
 }
 
-func (w *World) trafficStatements() []sentence {
+func (w *World) backgroundClientStatements() []sentence {
 	return []sentence{
 		{`every write that was acknowledged is there, once`, w.acknowledgedWritesAreThere},
 		{`no acknowledged write is lost`, w.noWriteIsLost},
@@ -36,7 +32,6 @@ func (w *World) trafficStatements() []sentence {
 		{`every key is written anew`, w.everyKeyIsWritten},
 		{`the clients saw ASK or MOVED`, w.clientsWereRedirected},
 		{`the keys of slots (\d+)-(\d+) lie on node ` + one + ` and nowhere else`, w.keysOfSlotsLieOn},
-		{`go-redis's cluster client runs a pipeline over all nodes, a transaction with one tag and an MSET with one tag`, w.goRedis},
 	}
 }
 
@@ -175,60 +170,4 @@ func (w *World) keysOfSlotsLieOn(from, to int, name string) error {
 		}
 	}
 	return nil
-}
-
-// goRedis uses the cluster through the client library go-redis.
-func (w *World) goRedis() error {
-	var addrs []string
-	for _, m := range w.cluster.members {
-		addrs = append(addrs, m.Addr())
-	}
-	way := access.Of(w.ctx)
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: addrs, TLSConfig: way.TLS, Username: way.User, Password: string(way.Password),
-		Protocol: 2, DisableIdentity: true,
-	})
-	defer rdb.Close()
-	ctx, cancel := w.limited()
-	defer cancel()
-	return errors.Join(w.goRedisPipeline(ctx, rdb), w.goRedisTransaction(ctx, rdb), w.goRedisMSet(ctx, rdb))
-}
-
-func (w *World) goRedisPipeline(ctx context.Context, rdb *redis.ClusterClient) error {
-	const keys = 300
-	pipe := rdb.Pipeline()
-	for i := range keys {
-		pipe.Set(ctx, fmt.Sprintf("piped:%d", i), i, time.Minute)
-	}
-	for i := range keys {
-		pipe.Get(ctx, fmt.Sprintf("piped:%d", i))
-	}
-	replies, err := pipe.Exec(ctx)
-	if err != nil {
-		return w.checkEqual("", err.Error(), "a pipeline without errors")
-	}
-	for i := range keys {
-		got := replies[keys+i].(*redis.StringCmd).Val()
-		if err := w.checkEqual("", fmt.Sprintf("piped:%d is %s", i, got),
-			fmt.Sprintf("piped:%d is %d", i, i)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *World) goRedisTransaction(ctx context.Context, rdb *redis.ClusterClient) error {
-	var sum *redis.IntCmd
-	_, err := rdb.TxPipelined(ctx, func(tx redis.Pipeliner) error {
-		tx.Set(ctx, "{tag}n", 41, time.Minute)
-		sum = tx.Incr(ctx, "{tag}n")
-		return nil
-	})
-	return w.checkEqual("", fmt.Sprintf("%d, %v", sum.Val(), err), "42, <nil>")
-}
-
-func (w *World) goRedisMSet(ctx context.Context, rdb *redis.ClusterClient) error {
-	err := rdb.MSet(ctx, "{tag}a", "1", "{tag}b", "2").Err()
-	got, readErr := rdb.MGet(ctx, "{tag}a", "{tag}b").Result()
-	return w.checkEqual("", fmt.Sprint(got, err, readErr), "[1 2] <nil> <nil>")
 }

@@ -15,7 +15,7 @@ import (
 // Steps that compare clients that wait for data with clients that ask when it is there: the replies and the data must
 // be the same. A blocking command never waits in a transaction, so that no model of the commands is needed.
 
-func (w *World) everyWaitStatements() []sentence {
+func (w *World) blockingCommandStatements() []sentence {
 	return []sentence{{`clients that wait on node ` + one + ` get the same as if they asked after each of these:`,
 		w.waitersGetTheSame}}
 }

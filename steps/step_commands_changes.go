@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
 // Steps that check what other clients notice of every write command.
@@ -14,7 +12,7 @@ import (
 // change begins the statements about commands that change a key.
 const change = `every write command on node ` + one + ` that changes a key `
 
-func (w *World) everyChangeStatements() []sentence {
+func (w *World) keyChangeStatements() []sentence {
 	return []sentence{
 		{change + `stops the transactions that watch it`, func(name string) error {
 			return w.everyChangeIsNoticed(name, "the transaction stops", watchers{w}, ofGroups)
@@ -132,50 +130,6 @@ func (x watchers) noticed(m *member, keys []string) (map[string]bool, error) {
 		stopped[key] = replies[2].Null
 	}
 	return stopped, nil
-}
-
-// listener is a RESP3 connection that receives pushes.
-type listener struct {
-	w    *World
-	conn *wire.Conn
-}
-
-// start sends the requests on a new connection, unless there is one.
-func (l *listener) start(m *member, requests ...[]string) error {
-	if l.conn != nil {
-		return nil
-	}
-	c := l.w.client("listener")
-	for _, request := range append([][]string{{"HELLO", "3"}}, requests...) {
-		reply, err := c.do(m, request...)
-		if err != nil {
-			return err
-		}
-		if err := l.w.checkAccepted(m, request, reply); err != nil {
-			return err
-		}
-	}
-	l.conn = c.conns[m]
-	return nil
-}
-
-// pushes returns what the node has sent until now.
-func (l *listener) pushes(m *member) (all []wireValue, err error) {
-	ctx, cancel := l.w.limited()
-	defer cancel()
-	if err := l.conn.Send("PING"); err != nil {
-		return nil, l.w.silence(m, err)
-	}
-	for {
-		value, err := l.conn.Receive(ctx)
-		if err != nil {
-			return nil, l.w.silence(m, err)
-		}
-		if value.Kind != wire.Push {
-			return all, nil
-		}
-		all = append(all, value)
-	}
 }
 
 // caches reads keys with CLIENT TRACKING ON.

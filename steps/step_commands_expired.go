@@ -9,7 +9,7 @@ import (
 
 // Steps that check whether commands treat an expired key that still exists like a missing one.
 
-func (w *World) expiredStatements() []sentence {
+func (w *World) expiredKeyStatements() []sentence {
 	return []sentence{
 		{`each of these reads on node ` + one + ` gives the same for "([^"]*)" as for "([^"]*)":`, w.readsAreEqual},
 		{`every write command on node ` + one + ` treats an expired key as missing`, w.everyWriteIgnoresExpired},

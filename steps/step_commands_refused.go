@@ -9,7 +9,7 @@ import (
 
 // Steps that check that requests which are refused, or whose condition is not met, change nothing.
 
-func (w *World) refusedStatements() []sentence {
+func (w *World) refusedWriteStatements() []sentence {
 	return []sentence{
 		{`no write command on node ` + one + ` changes anything if a condition is not met`, w.unmetChangesNothing},
 		{`no write command on node ` + one + ` changes anything if a key has another type`, w.wrongTypeChangesNothing},

@@ -8,7 +8,7 @@ import (
 
 // Steps with a table of commands, each of which is tried alone.
 
-func (w *World) eachCommandActions() []sentence {
+func (w *World) commandTableActions() []sentence {
 	return []sentence{{`a client runs (\d+) different scripts on node ` + one, w.runsScripts}}
 }
 
@@ -31,7 +31,7 @@ func (w *World) runsScripts(count int, name string) error {
 	return err
 }
 
-func (w *World) eachCommandStatements() []sentence {
+func (w *World) commandTableStatements() []sentence {
 	return []sentence{
 		{`each of these commands on node ` + one + ` causes exactly its events:`, w.commandsCauseEvents},
 		{`each of these commands on node ` + one + ` serves the client that waits:`, w.commandsServeWaiter},

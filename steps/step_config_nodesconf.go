@@ -3,12 +3,31 @@ package steps
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
 // Changes to nodes.conf of a node that is down.
+
+func (w *World) nodesConfActions() []sentence {
+	return []sentence{
+		{`in nodes\.conf of node ` + one + ` "([^"]*)" is replaced by "([^"]*)"`, w.replaceInConf},
+		{`nodes\.conf of node ` + one + ` is (damaged|emptied|followed by zeros|that of an older version)`,
+			w.editConf},
+		{`nodes\.conf of node ` + one + ` puts it into (?:a shard of its own|the shard of node ` + one + `)`,
+			w.editShard},
+	}
+}
+
+func (w *World) nodesConfStatements() []sentence {
+	return []sentence{
+		{`nodes\.conf of ` + who +
+			` names all (\d+) nodes, marks one as "myself" and ends with currentEpoch and lastVoteEpoch`, w.nodesConf},
+	}
+}
 
 // openConf returns a node and its nodes.conf, and what can write it.
 func (w *World) openConf(name string) (m *member, conf string, writer target.ConfWriter, err error) {
@@ -109,4 +128,32 @@ func shardOf(conf, id string) string {
 		}
 	}
 	return ""
+}
+
+func (w *World) nodesConf(subject string, count int) error {
+	return w.each(subject, func(m *member) error {
+		reader, able := m.Node.(target.ConfReader)
+		if !able {
+			return &unsupported{"the target cannot show nodes.conf"}
+		}
+		text, err := reader.NodesConf()
+		if err != nil {
+			return err
+		}
+		return w.checkNodesConf(m, text, count)
+	})
+}
+
+func (w *World) checkNodesConf(m *member, text string, count int) error {
+	lines, epochs, err := wire.ParseNodesConf(text)
+	if err != nil {
+		return w.check(m.name, false, fmt.Sprintf("%v in %q", err, text), "a nodes.conf")
+	}
+	own := slices.IndexFunc(lines, func(l wire.NodeLine) bool { return l.HasFlag("myself") && l.ID == m.id })
+	_, current := epochs["currentEpoch"]
+	_, vote := epochs["lastVoteEpoch"]
+	got := fmt.Sprintf("%d nodes, itself among them: %t, currentEpoch: %t, lastVoteEpoch: %t", len(lines), own >= 0,
+		current, vote)
+	return w.checkEqual(m.name, got,
+		fmt.Sprintf("%d nodes, itself among them: true, currentEpoch: true, lastVoteEpoch: true", count))
 }

@@ -13,7 +13,8 @@ import (
 
 // Steps that send requests to controllers, and check their responses.
 
-func (s *controlState) actions(w *World) []sentence {
+func (w *World) controllerActions() []sentence {
+	s := &w.control
 	return []sentence{
 		{`(\d+) controllers? looks? after the cluster`, func(count int) error { return s.start(w, count) }},
 		{`another controller looks after the cluster, and knows nothing of the first`,
@@ -32,7 +33,8 @@ func (s *controlState) actions(w *World) []sentence {
 	}
 }
 
-func (s *controlState) statements(w *World) []sentence {
+func (w *World) controllerStatements() []sentence {
+	s := &w.control
 	return []sentence{
 		{`the controller answers (\d+)`, func(status int) error { return s.answers(w, status, "") }},
 		{`the controller answers (\d+) and says "([^"]*)"`,

@@ -2,7 +2,7 @@ package steps
 
 // Steps that had other words in an earlier release. Features of users may still have them; steps.md does not list them.
 
-func (w *World) earlierActions() []sentence {
+func (w *World) deprecatedActions() []sentence {
 	return []sentence{
 		{`puppet ` + played + ` answers PSYNC with a snapshot that begins with its length in which "([^"]*)" is "([^"]*)"`,
 			w.sendsSnapshot(false)},
@@ -11,7 +11,7 @@ func (w *World) earlierActions() []sentence {
 	}
 }
 
-func (w *World) earlierStatements() []sentence {
+func (w *World) deprecatedStatements() []sentence {
 	return []sentence{
 		{`a client that sends "([^"]*)" to node ` + one +
 			` receives (only )?a snapshot (with its length|between two marks) that (has|lacks) "([^"]*)"`,

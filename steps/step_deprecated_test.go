@@ -16,7 +16,7 @@ func TestEarlierSentences(t *testing.T) {
 			`lacks "hello"`,
 	} {
 		found := 0
-		for _, s := range slices.Concat(w.actions(), w.earlierActions(), w.statements(), w.earlierStatements()) {
+		for _, s := range slices.Concat(w.actions(), w.deprecatedActions(), w.statements(), w.deprecatedStatements()) {
 			if pattern(s.expr).MatchString(text) {
 				found++
 			}

@@ -10,9 +10,9 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// faultsActions has the faults that the proxy injects between nodes. They do not affect the connections of the suite
+// networkFaultActions has the faults that the proxy injects between nodes. They do not affect the connections of the suite
 // and of the scenario's clients.
-func (w *World) faultsActions() []sentence {
+func (w *World) networkFaultActions() []sentence {
 	return []sentence{
 		{who + ` (?:is|are) cut off from the others`, w.cutOff},
 		{who + ` (?:is|are) cut off from ` + who, w.cutOffFrom},
@@ -29,7 +29,7 @@ func (w *World) faultsActions() []sentence {
 // frameKinds matches types of frames: "ping and pong", "auth-req".
 const frameKinds = `[a-z-]+(?: and [a-z-]+)*`
 
-func (w *World) faultsStatements() []sentence {
+func (w *World) networkFaultStatements() []sentence {
 	return []sentence{
 		{`node ` + one + ` says on the bus that it (takes|holds back) writes`, w.saysOfWrites},
 		{who + ` (?:has|have) sent node ` + one + ` (an?|no) ` + frames + `(?: frame)?(?: about node ` + one + `)?`,

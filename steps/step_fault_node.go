@@ -12,7 +12,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 )
 
-func (w *World) failureActions() []sentence {
+func (w *World) nodeFaultActions() []sentence {
 	return []sentence{
 		{`node ` + one + ` is killed`, func(name string) error { return w.kill(name) }},
 		{`nodes ` + list + ` are killed together`, w.kill},
@@ -22,26 +22,15 @@ func (w *World) failureActions() []sentence {
 		{`every node is restarted`, w.restartAll},
 		{`node ` + one + ` is paused`, w.pause},
 		{`node ` + one + ` is resumed`, w.resume},
-		{`the folder of node ` + one + ` is taken away`, w.wipe},
-		{`the disk of node ` + one + ` is full`, w.fillDisk},
-		{`the disk of node ` + one + ` has room again`, w.freeDisk},
-		{`the append-only file of node ` + one + ` ends (\d+) bytes earlier`, w.cutAppendOnlyFile},
-		{`in nodes\.conf of node ` + one + ` "([^"]*)" is replaced by "([^"]*)"`, w.replaceInConf},
-		{`nodes\.conf of node ` + one + ` is (damaged|emptied|followed by zeros|that of an older version)`,
-			w.editConf},
-		{`nodes\.conf of node ` + one + ` puts it into (?:a shard of its own|the shard of node ` + one + `)`,
-			w.editShard},
 		{`node ` + one + ` stands still for half a node timeout`, w.standStill},
 	}
 }
 
-func (w *World) failureStatements() []sentence {
+func (w *World) nodeFaultStatements() []sentence {
 	return []sentence{
 		{`node ` + one + ` does not answer`, w.doesNotAnswer},
 		{`node ` + one + ` refuses to start`, w.refusesToStart},
-		{`exactly one of ` + list + ` is a primary on ` + who, w.exactlyOneIsPrimary},
-		{`the one of ` + list + ` with the least id is a replica of ` + one, w.leastFollows},
-		{`the other of ` + list + ` is its replica on ` + who, w.otherIsItsReplica},
+		{`node ` + one + ` refuses to start, perhaps by a failed assertion`, w.refusesByAssertion},
 	}
 }
 
@@ -91,19 +80,6 @@ func (w *World) killGreatest(names string) error {
 	}
 	greatest := slices.MaxFunc(members, func(a, b *member) int { return strings.Compare(a.id, b.id) })
 	return w.kill(greatest.name)
-}
-
-func (w *World) leastFollows(names, primary string) error {
-	members, err := w.nodes(names)
-	if err != nil {
-		return err
-	}
-	least := slices.MinFunc(members, func(a, b *member) int { return strings.Compare(a.id, b.id) })
-	v, err := w.view(least)
-	if err != nil {
-		return err
-	}
-	return w.checkEqual(least.name, v.role(least.name), "replica of "+primary)
 }
 
 // takenDown marks nodes as down and closes all connections to them.
@@ -184,48 +160,6 @@ func (w *World) resume(name string) error {
 	return w.pausing("resume", name, false, func(p target.Pauser, ctx context.Context) error { return p.Resume(ctx) })
 }
 
-// wipe deletes all files of a node, running or not.
-func (w *World) wipe(name string) error {
-	m, err := w.node(name)
-	if err != nil {
-		return err
-	}
-	wiper, able := m.Node.(target.Wiper)
-	if !able {
-		return &unsupported{"the target cannot take away a node's files"}
-	}
-	m.wasDown, m.unwritable = true, true
-	w.restored = false // it may keep running but cannot save nodes.conf, so the cluster is not reused
-	w.recordFault("wipe", name)
-	return wiper.Wipe(w.ctx)
-}
-
-// fillDisk fills the node's disk.
-func (w *World) fillDisk(name string) error {
-	return w.onDisk("fill disk", name, func(m *member, f target.DiskFiller) error {
-		m.wasDown, m.unwritable = true, true
-		return f.FillDisk(w.ctx)
-	})
-}
-
-// freeDisk frees the disk. A running node writes nodes.conf again with its next change.
-func (w *World) freeDisk(name string) error {
-	return w.onDisk("free disk", name, func(_ *member, f target.DiskFiller) error { return f.FreeDisk(w.ctx) })
-}
-
-func (w *World) onDisk(kind, name string, do func(*member, target.DiskFiller) error) error {
-	m, err := w.node(name)
-	if err != nil {
-		return err
-	}
-	filler, able := m.Node.(target.DiskFiller)
-	if !able {
-		return &unsupported{"the target cannot fill a node's disk"}
-	}
-	w.recordFault(kind, name)
-	return do(m, filler)
-}
-
 func (w *World) doesNotAnswer(name string) error {
 	m, err := w.node(name)
 	if err != nil {
@@ -280,46 +214,38 @@ func (w *World) pausing(kind, name string, down bool, do func(target.Pauser, con
 	return nil
 }
 
-func (w *World) exactlyOneIsPrimary(names, subject string) error {
-	return w.eachView(subject, func(v *view) error {
-		primaries := v.primariesAmong(names)
-		return w.check(v.of.name, len(primaries) == 1, "primaries: "+strings.Join(primaries, ", "),
-			"one primary among "+names)
-	})
-}
-
-func (w *World) otherIsItsReplica(names, subject string) error {
-	return w.eachView(subject, func(v *view) error {
-		primaries := v.primariesAmong(names)
-		if len(primaries) != 1 {
-			return w.check(v.of.name, false, "primaries: "+strings.Join(primaries, ", "), "one primary among "+names)
-		}
-		for _, name := range strings.Split(names, ", ") {
-			if name != primaries[0] {
-				return w.checkEqual(v.of.name, fmt.Sprintf("%s is %s", name, v.role(name)),
-					fmt.Sprintf("%s is replica of %s", name, primaries[0]))
-			}
-		}
-		return nonsense("%s is only one node", names)
-	})
-}
-
-// primariesAmong returns the nodes of a list that are primaries in this view.
-func (v *view) primariesAmong(names string) []string {
-	var primaries []string
-	for _, name := range strings.Split(names, ", ") {
-		if v.role(name) == "primary" {
-			primaries = append(primaries, name)
-		}
-	}
-	return primaries
-}
-
 func firstError(errs []error) error {
 	for _, err := range errs {
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// refusesByAssertion is refusesToStart for files at which redis-server ends on purpose with the report of a crash. That
+// report then breaks no invariant; any other crash still does.
+func (w *World) refusesByAssertion(name string) error {
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	reader, able := m.Node.(target.LogReader)
+	if !able {
+		return w.refusesToStart(name)
+	}
+	if err := w.noCrash(); err != nil {
+		return err
+	}
+	if err := w.refusesToStart(name); err != nil {
+		return err
+	}
+	log, err := reader.Log()
+	if err != nil {
+		return fmt.Errorf("reading the log of node %s: %w", name, err)
+	}
+	if strings.Contains(log, "ASSERTION FAILED") || strings.Contains(log, "Guru Meditation") {
+		m.excusedLog, w.restored = log, false
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 
 // Steps that check what the counters of INFO count.
 
-func (w *World) everyCountStatements() []sentence {
+func (w *World) infoCounterStatements() []sentence {
 	return []sentence{
 		{`INFO on node ` + one + ` counts each of these requests:`, w.countsRequests},
 	}

@@ -1,17 +1,22 @@
 package steps
 
 import (
-	"strconv"
 	"strings"
 
-	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/cucumber/godog"
 )
 
-func (w *World) survivalStatements() []sentence {
+func (w *World) notedInfoActions() []sentence {
+	return []sentence{
+		{`(CLUSTER INFO|INFO [a-z]+) on ` + who + ` is noted`, w.noteInfo},
+	}
+}
+
+func (w *World) notedInfoStatements() []sentence {
 	return []sentence{
 		{`INFO replication on node ` + one + ` has as (\w+) the (\w+) that was noted on node ` + one, w.hasNoted},
 		{`INFO replication on node ` + one + ` has another (\w+) than was noted on node ` + one, w.hasOtherThanNoted},
-		{`the client that monitors is shown "([^"]*)"`, w.isMonitored},
+		{`(CLUSTER INFO|INFO [a-z]+) on ` + who + ` has risen by:`, w.infoHasRisen},
 	}
 }
 
@@ -49,28 +54,39 @@ func (w *World) sinceNoted(name, field, other, earlier string) (got, noted strin
 	return info[field], before[earlier], nil
 }
 
-// isMonitored reads on after the answer to MONITOR until a line ends with the command.
-func (w *World) isMonitored(command string) error {
-	x := &w.waiting
-	if x.conn == nil || x.got == nil {
-		return nonsense("no client has sent MONITOR and got its answer")
-	}
-	args, err := w.command(command)
-	if err != nil {
-		return err
-	}
-	for i, arg := range args {
-		args[i] = strconv.Quote(arg)
-	}
-	shown, last := "] "+strings.Join(args, " "), "nothing"
-	for {
-		next := waiting{on: x.on, conn: x.conn}
-		next.look(w.ctx, lookLimit)
-		if next.got == nil {
-			return w.check(x.on.name, false, last, "a line with "+shown)
+// noteInfo saves the current fields for infoHasRisen.
+func (w *World) noteInfo(command, subject string) error {
+	return w.each(subject, func(m *member) error {
+		info, err := m.info(w.ctx, strings.Fields(command)...)
+		if err != nil {
+			return w.silence(m, err)
 		}
-		if last = next.got.String(); next.got.Kind == wire.Simple && strings.HasSuffix(next.got.Text, shown) {
-			return w.check(x.on.name, true, "")
+		if w.notedInfo == nil {
+			w.notedInfo = map[string]map[string]string{}
 		}
-	}
+		w.notedInfo[command+" "+m.name] = info
+		return nil
+	})
+}
+
+// infoHasRisen compares counters with the saved ones. A missing counter is 0.
+func (w *World) infoHasRisen(command, subject string, table *godog.Table) error {
+	return w.each(subject, func(m *member) error {
+		before, noted := w.notedInfo[command+" "+m.name]
+		if !noted {
+			return nonsense("%s on node %s was not noted", command, m.name)
+		}
+		info, err := m.info(w.ctx, strings.Fields(command)...)
+		if err != nil {
+			return w.silence(m, err)
+		}
+		for _, row := range table.Rows[1:] {
+			field, by := row.Cells[0].Value, row.Cells[1].Value
+			risen := itoa(number(info[field]) - number(before[field]))
+			if err := w.checkEqual(m.name, field+" has risen by "+risen, field+" has risen by "+by); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }

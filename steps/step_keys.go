@@ -2,7 +2,6 @@ package steps
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
@@ -10,7 +9,7 @@ import (
 // texts matches a list of quoted keys.
 const texts = `("[^"]*"(?:, "[^"]*")*)`
 
-func (w *World) distributionActions() []sentence {
+func (w *World) keyActions() []sentence {
 	return []sentence{
 		{`keys? ` + texts + ` holds? "([^"]*)"`, w.keysHold},
 		{`key "([^"]*)" holds "([^"]*)" and expires in (\d+) seconds`, w.keyExpires},
@@ -22,7 +21,7 @@ func (w *World) distributionActions() []sentence {
 	}
 }
 
-func (w *World) distributionStatements() []sentence {
+func (w *World) keyStatements() []sentence {
 	return []sentence{
 		{`CLUSTER KEYSLOT on node ` + one +
 			` agrees with an independent CRC16 for (\d+) random binary keys of up to (\d+) bytes`, w.keySlotsOfBinary},
@@ -30,19 +29,6 @@ func (w *World) distributionStatements() []sentence {
 			` agrees with an independent CRC16 for (\d+) random keys with braces in them`, w.keySlotsOfBraces},
 		{`each of the keys lies on the node that owns its slot, and nowhere else`, w.keysLieWithOwners},
 		{`a cluster client reads every one of the keys back`, w.readsAllBack},
-		{`the key counts? of ` + who + ` (?:is|are) (\d+)`, w.keyCounts},
-		{`the key counts of the nodes add up to (\d+)`, w.keyCountsAddUp},
-		{`each node's share of the keys is what its share of the slots predicts, within (\d+) standard deviations`,
-			w.sharesAreFair},
-		{`COUNTKEYSINSLOT over all slots of each node adds up to its key count`, w.slotCountsAddUp},
-		{`GETKEYSINSLOT over all slots lists each of the keys once`, w.slotListsAddUp},
-		{`SCAN of every primary finds each of the keys`, w.scansAddUp},
-		{`CLUSTERSCAN finds each of the keys`, w.clusterScanFinds},
-		{`SCAN of node ` + one + ` finds each of the keys, though those of slots (\d+)-(\d+) are deleted meanwhile`,
-			w.scanFindsTheRest},
-		{`COUNTKEYSINSLOT of the slot of "([^"]*)" on its owner is (\d+)`, w.slotCountIs},
-		{`each replica holds as many keys as its primary`, w.replicasHoldAsMany},
-		{`a read-only client of each replica reads every key of its primary`, w.replicasHoldTheSame},
 		{`it was redirected at least once`, w.wasRedirected},
 		{`it was not redirected at all`, w.wasNotRedirected},
 		{`when it writes the same keys again it is not redirected at all`, w.writesAgain},
@@ -164,26 +150,6 @@ func (w *World) keySlotsAgree(name string, keys []string) error {
 			fmt.Sprintf("integer %d for %q", wire.SlotOf(keys[i]), keys[i]))
 	}
 	return err
-}
-
-// held returns the keys that each node holds, sorted.
-func (w *World) held(members []*member) (map[*member][]string, error) {
-	all := map[*member][]string{}
-	for _, m := range members {
-		value, err := w.client("first").do(m, "KEYS", "*")
-		if err != nil {
-			return nil, err
-		}
-		keys, err := m.items(value, "KEYS", "*")
-		if err != nil {
-			return nil, err
-		}
-		for _, item := range keys {
-			all[m] = append(all[m], item.Text)
-		}
-		slices.Sort(all[m])
-	}
-	return all, nil
 }
 
 // primaries returns the nodes that had slots when the cluster was formed.

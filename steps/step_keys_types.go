@@ -2,15 +2,13 @@ package steps
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-func (w *World) kindsActions() []sentence {
+func (w *World) dataTypeActions() []sentence {
 	return []sentence{
 		{`a cluster client writes (\d+) keys of every kind of slots (\d+)-(\d+), some of which expire`, w.writesKinds},
 		{`(\d+) random writes of every kind go to node ` + one + ` while the link to node ` + one +
@@ -18,11 +16,10 @@ func (w *World) kindsActions() []sentence {
 	}
 }
 
-func (w *World) kindsStatements() []sentence {
+func (w *World) dataTypeStatements() []sentence {
 	return []sentence{
 		{`each of the keys has the value and the expiry it had, and lies on the owner of its slot alone`,
 			w.contentsAreKept},
-		{`each replica holds the same data as its primary`, w.replicasHoldTheSameData},
 	}
 }
 
@@ -58,60 +55,6 @@ func (w *World) writesKinds(count, from, to int) error {
 		fmt.Sprintf("%d keys", count))
 }
 
-// pipeliner sends commands about keys to the cluster or to one node, and returns the replies.
-type pipeliner interface {
-	pipeline(keys []string, command func(key string) []string) ([]wireValue, error)
-}
-
-// contents reads keys of all types. Missing keys are left out.
-func (w *World) contents(from pipeliner, keys []string) (map[string]content, error) {
-	types, err := from.pipeline(keys, func(key string) []string { return []string{"TYPE", key} })
-	if err != nil {
-		return nil, err
-	}
-	found := map[string]*valueKind{}
-	for i, key := range keys {
-		found[key] = kindNamed(types[i].Text)
-	}
-	values, err := from.pipeline(keys, func(key string) []string {
-		if found[key] == nil {
-			return []string{"TYPE", key}
-		}
-		return found[key].read(key)
-	})
-	if err != nil {
-		return nil, err
-	}
-	expires, err := from.pipeline(keys, func(key string) []string { return []string{"PEXPIRETIME", key} })
-	if err != nil {
-		return nil, err
-	}
-	contents := map[string]content{}
-	for i, key := range keys {
-		if found[key] != nil {
-			contents[key] = found[key].content(values[i], expires[i])
-		}
-	}
-	return contents, nil
-}
-
-// checkContents reports the first key whose value differs, or whose expiry differs by more than slack milliseconds.
-func (w *World) checkContents(m string, got, want map[string]content, slack int64) error {
-	for _, key := range slices.Sorted(maps.Keys(want)) {
-		g, x := got[key], want[key]
-		same := g.hasValueOf(x) && max(g.expires-x.expires, x.expires-g.expires) <= slack
-		var found, wanted string
-		if !same { // formatting all values would take long
-			found, wanted = fmt.Sprintf("key %q: %s", key, cut(g.String())),
-				fmt.Sprintf("key %q: %s", key, cut(x.String()))
-		}
-		if err := w.check(m, same, found, wanted); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // expirySlack is by how many milliseconds an expiry may shift during a migration: MIGRATE sends the remaining time.
 const expirySlack = 1000
 
@@ -132,67 +75,6 @@ func (w *World) contentsAreKept() error {
 		return w.clientFailure(err)
 	}
 	return w.checkContents("", got, w.data.contents, expirySlack)
-}
-
-// nodeReader reads from one node, which may be a replica.
-type nodeReader struct {
-	w *World
-	m *member
-}
-
-func (n nodeReader) pipeline(keys []string, command func(string) []string) ([]wireValue, error) {
-	commands := [][]string{{"READONLY"}}
-	for _, key := range keys {
-		commands = append(commands, command(key))
-	}
-	values, err := n.w.client("read-only").pipeline(n.m, commands...)
-	if err != nil {
-		return nil, err
-	}
-	return values[1:], nil
-}
-
-// replicasHoldTheSameData compares each replica with its current primary, key by key.
-func (w *World) replicasHoldTheSameData() error {
-	keys := 0
-	err := w.eachView("every running node", func(v *view) error {
-		line, _ := v.line(v.of.name)
-		primary := w.cluster.member(w.cluster.nameOf(line.PrimaryID))
-		if primary == nil || primary.down {
-			return nil
-		}
-		n, err := w.holdTheSame(v.of, primary)
-		keys += n
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return w.check("", keys > 0, "no keys on any replica", "keys")
-}
-
-// holdTheSame compares a replica with its primary and returns the number of keys.
-func (w *World) holdTheSame(replica, primary *member) (int, error) {
-	if err := w.isInSync(replica, primary); err != nil {
-		return 0, err
-	}
-	held, err := w.held([]*member{primary, replica})
-	if err != nil {
-		return 0, err
-	}
-	keys := held[primary]
-	if err := w.checkKeys(replica, held[replica], keys); err != nil {
-		return 0, err
-	}
-	want, err := w.contents(nodeReader{w, primary}, keys)
-	if err != nil {
-		return 0, err
-	}
-	got, err := w.contents(nodeReader{w, replica}, keys)
-	if err != nil {
-		return 0, err
-	}
-	return len(keys), w.checkContents(replica.name, got, want, 0)
 }
 
 // Random writes: commands per pipeline, number of slots, and keys in each.

@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -199,15 +198,6 @@ func (w *World) keysOfSizes(count, slot, smallest, largest int) error {
 		w.data.values[key] = randomText(r, size)
 	}
 	return w.write(&w.data)
-}
-
-// randomText returns random bytes.
-func randomText(r *rand.Rand, bytes int) string {
-	text := make([]byte, 0, bytes+8)
-	for len(text) < bytes {
-		text = binary.LittleEndian.AppendUint64(text, r.Uint64())
-	}
-	return string(text[:bytes])
 }
 
 func (w *World) keysLieOn(name string) error {

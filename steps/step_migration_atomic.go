@@ -17,7 +17,7 @@ import (
 // slotRanges matches one or more ranges of slots: 0-9, 20-29.
 const slotRanges = `(\d+-\d+(?:, \d+-\d+)*)`
 
-func (w *World) atomicActions() []sentence {
+func (w *World) atomicMigrationActions() []sentence {
 	return []sentence{
 		{`slots ` + slotRanges + ` are moved atomically from node ` + one + ` to node ` + one, w.moveAtomically},
 		{`an atomic move of slots ` + slotRanges + ` from node ` + one + ` to node ` + one + ` begins`,
@@ -27,7 +27,7 @@ func (w *World) atomicActions() []sentence {
 	}
 }
 
-func (w *World) atomicStatements() []sentence {
+func (w *World) atomicMigrationStatements() []sentence {
 	return []sentence{
 		{`an atomic move of slots ` + slotRanges + ` from node ` + one + ` to node ` + one + ` is refused`,
 			w.atomicMoveIsRefused},

@@ -1,11 +1,7 @@
 package steps
 
 import (
-	"context"
-	"crypto/tls"
-	"net"
 	"strings"
-	"time"
 
 	"github.com/clusterspec/clusterspec/compose/puppet"
 	"github.com/clusterspec/clusterspec/compose/secure"
@@ -34,25 +30,13 @@ func (w *World) puppetActions() []sentence {
 		{`puppet ` + played + ` claims no slots any more`, w.puppetClaimsNothing},
 		{`puppet ` + played + ` becomes a replica of puppet ` + played, w.puppetFollows},
 		{`puppet ` + played + ` becomes a replica of node ` + one, w.puppetFollowsNode},
-		{`puppet ` + played + ` says that (?:node|puppet) ` + one + ` (is well|may be failing|has failed)`,
-			w.puppetSays},
-		{`puppet ` + played + ` says that puppet ` + played + ` is at the address of puppet ` + played, w.puppetMoves},
-		{`puppet ` + played + ` says that puppet ` + played + ` is at ([\d.]+)`, w.puppetMovesTo},
-		{`puppet ` + played + ` says that puppet ` + played + ` has answered a minute from now`, w.puppetDatesAhead},
-		{`puppet ` + played + ` says that puppet ` + played + ` has no address`, w.puppetHidesAddress},
-		{`puppet ` + played + ` says nothing more of (?:node|puppet) ` + one, w.puppetForgets},
 		{`puppet ` + played + ` says something that nobody understands, and then that its host name is "([^"]*)"`,
 			w.puppetExtends},
 		{`puppet ` + played + ` sends ` + who + ` a (ping|fail frame about node ` + one + `)`, w.puppetSends},
 		{`puppet ` + played + ` sends ` + who + ` an update: node ` + one + ` owns ` + slotsT +
 			` with config epoch (\d+)`, w.puppetUpdates},
 		{`puppet ` + played + ` publishes "([^"]*)" on channel "([^"]*)" to ` + who, w.puppetPublishes},
-		{`puppet ` + played + ` asks node ` + one +
-			` for its vote in (the next|the same|an old) epoch( although its primary is up)?`, w.puppetAsks},
-		{`puppet ` + played + ` asks node ` + one + ` to hand over`, w.puppetWantsHandover},
 		{`every node forgets puppet ` + played, w.everyNodeForgets},
-		{`puppet ` + played + ` votes for (nobody|everybody)( in the epoch before)?`, w.puppetVotes},
-		{`puppet ` + played + ` answers the last request for its vote`, w.puppetVotesLate},
 		{`puppet ` + played + ` answers nothing any more`, w.puppetFallsSilent},
 		{`puppet ` + played + ` answers again`, w.puppetAnswersAgain},
 		{`puppet ` + played + ` moves to another port`, w.puppetMovesPort},
@@ -180,8 +164,6 @@ func (w *World) toBus(p *puppet.Puppet, m *member, t bus.Type, change func(*bus.
 	return w.silence(m, p.Send(ctx, puppet.Peer{ID: m.id, BusAddr: m.busAddr()}, t, change))
 }
 
-func (m *member) busAddr() string { return net.JoinHostPort(m.host(), itoa(m.BusPort())) }
-
 // tellsAll pings every running node, so that all learn the puppet's state at once.
 func (w *World) tellsAll(p *puppet.Puppet) error {
 	for _, m := range w.cluster.running() {
@@ -303,14 +285,6 @@ func (w *World) puppetPublishes(name, message, channel, to string) error {
 	})
 }
 
-func (w *World) puppetWantsHandover(name, of string) error {
-	p, m, err := w.puppetAndNode(name, of)
-	if err != nil {
-		return err
-	}
-	return w.toBus(p, m, bus.ManualFailover, nil)
-}
-
 func (w *World) puppetSends(name, to, what, about string) error {
 	p, err := w.puppet(name)
 	if err != nil {
@@ -356,51 +330,6 @@ func (w *World) puppetUpdates(name, to, about, slots string, epoch int) error {
 	})
 }
 
-func (w *World) puppetAsks(name, of, which, force string) error {
-	p, m, err := w.puppetAndNode(name, of)
-	if err != nil {
-		return err
-	}
-	if which != "the same" {
-		info, err := m.info(w.ctx, "CLUSTER", "INFO")
-		if err != nil {
-			return w.silence(m, err)
-		}
-		w.bus.epoch = uint64(number(info["cluster_current_epoch"]))
-		if which == "the next" {
-			w.bus.epoch++
-		} else {
-			w.bus.epoch--
-		}
-	}
-	return w.toBus(p, m, bus.VoteRequest, func(f *bus.Frame) {
-		f.CurrentEpoch = w.bus.epoch
-		if force != "" {
-			f.Message = bus.MessageForce
-		}
-	})
-}
-
-func (w *World) puppetVotes(name, forWhom, before string) error {
-	p, err := w.puppet(name)
-	if err == nil {
-		late := uint64(0)
-		if before != "" {
-			late = 1
-		}
-		p.Vote(forWhom == "everybody", late)
-	}
-	return err
-}
-
-func (w *World) puppetVotesLate(name string) error {
-	p, err := w.puppet(name)
-	if err == nil && !p.VoteLate() {
-		return nonsense("nobody has asked puppet %s for its vote", name)
-	}
-	return err
-}
-
 func (w *World) puppetFallsSilent(name string) error {
 	p, err := w.puppet(name)
 	if err == nil {
@@ -425,15 +354,10 @@ func (w *World) puppetAnswersAgain(name string) error {
 	return err
 }
 
-// dialBus opens a connection to a node's bus port.
-func dialBus(ctx context.Context, m *member) (net.Conn, error) {
-	var dialer net.Dialer
-	conn, err := dialer.DialContext(ctx, "tcp", m.busAddr())
-	if dials, _ := secure.In(ctx).Peer(); dials != nil && err == nil {
-		conn = tls.Client(conn, dials)
+func (w *World) withPuppet(name string, do func(*puppet.Puppet) error) error {
+	p, err := w.puppet(name)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		err = conn.SetDeadline(time.Now().Add(clientLimit))
-	}
-	return conn, err
+	return do(p)
 }

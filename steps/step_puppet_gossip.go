@@ -8,6 +8,18 @@ import (
 
 // Gossip of puppets about other nodes, true or false.
 
+func (w *World) puppetGossipActions() []sentence {
+	return []sentence{
+		{`puppet ` + played + ` says that (?:node|puppet) ` + one + ` (is well|may be failing|has failed)`,
+			w.puppetSays},
+		{`puppet ` + played + ` says that puppet ` + played + ` is at the address of puppet ` + played, w.puppetMoves},
+		{`puppet ` + played + ` says that puppet ` + played + ` is at ([\d.]+)`, w.puppetMovesTo},
+		{`puppet ` + played + ` says that puppet ` + played + ` has answered a minute from now`, w.puppetDatesAhead},
+		{`puppet ` + played + ` says that puppet ` + played + ` has no address`, w.puppetHidesAddress},
+		{`puppet ` + played + ` says nothing more of (?:node|puppet) ` + one, w.puppetForgets},
+	}
+}
+
 // puppetSays sends gossip about a node to all nodes.
 func (w *World) puppetSays(name, about, what string) error {
 	p, err := w.puppet(name)

@@ -31,8 +31,6 @@ func (w *World) puppetHeaderActions() []sentence {
 
 func (w *World) puppetHeaderStatements() []sentence {
 	return []sentence{
-		{`node ` + one + ` has asked puppet ` + played + ` for its vote without the flag that forces it`,
-			w.hasAskedPlainly},
 		{`the PONG has the offset (\d+)`, w.pongHasOffset},
 		{`the PONG has no gossip about the node that node ` + one + ` has no address of`, w.pongOmitsLost},
 	}
@@ -140,21 +138,6 @@ func (w *World) puppetTellsToForget(name, at, forgotten string, seconds int) err
 		return err
 	}
 	return w.pingsAndWaits(p, m, func(f *bus.Frame) { f.Forget(id, uint64(seconds)) })
-}
-
-// hasAskedPlainly checks that the first request for a vote lacks the flag with which voters skip their own check.
-func (w *World) hasAskedPlainly(of, name string) error {
-	p, m, err := w.puppetAndNode(name, of)
-	if err != nil {
-		return err
-	}
-	const want = `a request without the flag "vote even if the primary is up"`
-	for _, s := range p.Log.All() {
-		if s.From == m.id && s.Frame.Type == bus.VoteRequest {
-			return w.check(of, s.Frame.Message&bus.MessageForce == 0, "a request with the flag", want)
-		}
-	}
-	return w.check(of, false, "no request", want)
 }
 
 func (w *World) pongHasOffset(offset int) error {

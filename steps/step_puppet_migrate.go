@@ -11,7 +11,7 @@ import (
 
 const answersRestore = `puppet ` + played + ` answers a RESTORE with "([^"]*)"`
 
-func (w *World) puppetTargetActions() []sentence {
+func (w *World) puppetMigrateActions() []sentence {
 	return []sentence{
 		{answersRestore,
 			func(name, line string) error { return w.restores(name, 1, puppet.Restore{Reply: line}) }},
@@ -33,7 +33,7 @@ func (w *World) puppetTargetActions() []sentence {
 	}
 }
 
-func (w *World) puppetTargetStatements() []sentence {
+func (w *World) puppetMigrateStatements() []sentence {
 	return []sentence{
 		{`puppet ` + played + ` has (received|finished) (\d+) RESTOREs?`, w.hasRestored},
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/clusterspec/clusterspec/compose/puppet"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
@@ -26,12 +25,7 @@ func (w *World) puppetStatements() []sentence {
 		{who + ` (?:has|have) told puppet ` + played + ` that node ` + one + ` (may be failing|has failed)`, w.hasTold},
 		{who + ` (?:has|have) told puppet ` + played + ` with every ping and pong since that node ` + one +
 			` (may be failing|has failed)`, w.goesOnTelling},
-		{`node ` + one + ` has asked puppet ` + played + ` for its vote about ` + slotsT + ` with config epoch (\d+)`,
-			w.hasAskedAbout},
 		{`node ` + one + ` has told puppet ` + played + ` its offset unasked, as a replica`, w.hasToldOffset},
-		{`node ` + one + ` has given puppet ` + played + ` (\d+) votes?`, w.hasVoted},
-		{`node ` + one + ` has given puppet ` + played + ` its vote or has ended`, w.hasVotedOrEnded},
-		{`node ` + one + ` has given puppets ` + played + ` and ` + played + ` 1 vote at most`, w.hasVotedOnce},
 		{`no running node leaves puppet ` + played + ` without a ping for (half a|a whole) node timeout`,
 			w.pingsInTime},
 		{who + ` gives? (?:node|puppet) ` + one + ` (config epoch (\d+)|a config epoch of its own)`, w.givesEpoch},
@@ -183,22 +177,6 @@ func (w *World) goesOnTelling(subject, name, about, what string) error {
 	})
 }
 
-// hasAskedAbout checks the last vote request.
-func (w *World) hasAskedAbout(of, name, slots string, epoch int) error {
-	p, m, err := w.puppetAndNode(name, of)
-	if err != nil {
-		return err
-	}
-	got := "no request"
-	for _, s := range p.Log.All() {
-		if s.From == m.id && s.Frame.Type == bus.VoteRequest {
-			got = fmt.Sprint(bus.Claim{ConfigEpoch: s.Frame.ConfigEpoch, Slots: s.Frame.Slots})
-		}
-	}
-	want := fmt.Sprint(bus.Claim{ConfigEpoch: uint64(epoch), Slots: []wire.SlotRange{slotRange(slots)}})
-	return w.check(of, got == want, got, "a request with epoch and slots "+want)
-}
-
 // hasToldOffset checks that a replica has sent more pongs than the puppet has sent pings and meets.
 func (w *World) hasToldOffset(of, name string) error {
 	p, m, err := w.puppetAndNode(name, of)
@@ -212,47 +190,6 @@ func (w *World) hasToldOffset(of, name string) error {
 		return s.From == m.id && s.Frame.Type == bus.Pong && s.Frame.Flags&bus.FlagReplica != 0
 	})
 	return w.check(of, told > asked, fmt.Sprintf("%d pongs to %d questions", told, asked), "a pong to no question")
-}
-
-func (w *World) hasVoted(of, name string, votes int) error {
-	p, m, err := w.puppetAndNode(name, of)
-	if err != nil {
-		return err
-	}
-	return w.checkEqual(of, fmt.Sprintf("votes for %s: %d", name, votesOf(m, p)),
-		fmt.Sprintf("votes for %s: %d", name, votes))
-}
-
-// votesOf counts the votes that a node has sent to a puppet.
-func votesOf(m *member, p *puppet.Puppet) int {
-	return p.Log.Count(func(s *bus.Seen) bool { return s.From == m.id && s.Frame.Type == bus.Vote })
-}
-
-func (w *World) hasVotedOrEnded(of, name string) error {
-	p, m, err := w.puppetAndNode(name, of)
-	if err != nil {
-		return err
-	}
-	voted := votesOf(m, p) > 0
-	_, silent := m.ask(w.ctx, "PING")
-	return w.check(of, voted || silent != nil, "it is up and has not voted for "+name,
-		"a vote for "+name+", or no answer")
-}
-
-func (w *World) hasVotedOnce(of, one, other string) error {
-	m, err := w.node(of)
-	if err != nil {
-		return err
-	}
-	votes := 0
-	for _, name := range []string{one, other} {
-		p, err := w.puppet(name)
-		if err != nil {
-			return err
-		}
-		votes += votesOf(m, p)
-	}
-	return w.check(of, votes <= 1, fmt.Sprintf("votes for %s and %s: %d", one, other, votes), "1 vote at most")
 }
 
 // pingsInTime checks the longest time between two pings of each node, and since the last.

@@ -25,11 +25,6 @@ func (w *World) replicationActions() []sentence {
 		{`puppet ` + played + ` answers PSYNC with a snapshot that does not end`, w.sendsEndlessSnapshot},
 		{`puppet ` + played + ` sends its replica "([^"]*)"`, w.streams},
 		{`puppet ` + played + ` closes the link to its replica`, w.hangsUp},
-		{`a client follows the writes of node ` + one + `(?: as "([^"]*)")?`, w.followsWrites},
-		{`follower (\w+) sends "(.*)" to node ` + one, w.followerSends},
-		{`follower (\w+) continues at the end of the stream of node ` + one, w.followerContinues},
-		{`follower (\w+) leaves`, w.followerLeaves},
-		{`the append-only file of node ` + one + ` is continued with:`, w.continueAppendOnlyFile},
 	}
 }
 
@@ -42,20 +37,7 @@ func (w *World) replicationStatements() []sentence {
 		{`the replica of puppet ` + played + ` has acknowledged every byte`, w.hasAcknowledged},
 		{`the replica of puppet ` + played + ` has acknowledged nothing`, w.hasNotAcknowledged},
 		{`the replica of puppet ` + played + ` has sent nothing but acknowledgements`, w.hasOnlyAcknowledged},
-		{`node ` + one + ` answers "([^"]*)" with (only )?a snapshot (with its length|between two marks)` +
-			` that (has|lacks) "([^"]*)"`, w.receivesSnapshot},
-		{`the client has received the writes:`, w.hasReceivedWrites},
-		{`the client receives the same writes again from each of (\d+) places in the backlog`, w.receivesAgain},
-		{`node ` + one + ` lets a replica continue only within its backlog`, w.continuesWithinBacklog},
 		{`the replica of puppet ` + played + ` acknowledges every second`, w.acknowledgesEverySecond},
-		{`follower (\w+) receives a snapshot (with its length|between two marks) that (has|lacks) (".*")`,
-			w.followerGetsSnapshot},
-		{`follower (\w+) receives the first (\d+) bytes of its snapshot`, w.followerGetsBeginning},
-		{`follower (\w+) receives an empty line`, w.followerGetsEmptyLine},
-		{`follower (\w+) has received the writes(, in any order)?:`, w.followerHasWrites},
-		{`the link of follower (\w+) is (open|closed)`, w.followerLinkIs},
-		{`node ` + one + ` counts the lag of follower (\w+) from its PSYNC`, w.countsLagFromPSYNC},
-		{`the append-only file of node ` + one + ` ends with(, in any order)?:`, w.appendOnlyFileEndsWith},
 	}
 }
 
@@ -81,14 +63,6 @@ func (w *World) answersWith(name, command, line string) error {
 		}
 		return nil
 	})
-}
-
-func (w *World) withPuppet(name string, do func(*puppet.Puppet) error) error {
-	p, err := w.puppet(name)
-	if err != nil {
-		return err
-	}
-	return do(p)
 }
 
 func (w *World) continues(name, renamed string) error {

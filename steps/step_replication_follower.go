@@ -14,98 +14,18 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// follower is a client that receives the replication stream of a node, as a replica does. It has no data of its own, so
-// it begins at the end of the stream. The node needs a backlog, and so must have had a replica.
-type follower struct {
-	of     *member
-	conn   *wire.Conn
-	id     string // replication id
-	first  int64  // offset of the first byte of stream
-	stream []byte // what has arrived after the answer to PSYNC
-}
-
-// openLink sends requests on a new connection. The last one makes it the link of a replica, and its answer is not read.
-func (w *World) openLink(m *member, requests ...[]string) (*follower, error) {
-	ctx, cancel := w.limited()
-	defer cancel()
-	conn, err := wire.Dial(ctx, m.Addr())
-	if err != nil {
-		return nil, w.silence(m, err)
-	}
-	conn.Trace(func(e wire.Exchange) { w.trace.add(m.name, e) })
-	f := &follower{of: m, conn: conn}
-	last := len(requests) - 1
-	for _, request := range requests[:last] {
-		reply, err := conn.Do(ctx, request...)
-		if err == nil && reply.IsError() {
-			err = f.refused(request, reply)
-		}
-		if err != nil {
-			conn.Close()
-			return nil, w.silence(m, err)
-		}
-	}
-	if err := conn.Send(requests[last]...); err != nil {
-		conn.Close()
-		return nil, w.silence(m, err)
-	}
-	return f, nil
-}
-
-// refused returns the failure for an error in answer to a request of a replica.
-func (f *follower) refused(request []string, reply wireValue) error {
-	return &failure{Node: f.of.name, Want: []string{"no error in answer to " + request[0]}, Got: reply.String(),
-		Absent: missingCommandIn(request, reply)}
-}
-
-// read reads until enough has arrived.
-func (f *follower) read(ctx context.Context, enough func() bool) error {
-	for !enough() {
-		more, err := f.conn.ReceiveRaw(ctx)
-		if err != nil {
-			return err
-		}
-		f.stream = append(f.stream, more...)
-	}
-	return nil
-}
-
-// line takes the next line from the stream that is not empty. Empty lines come while a primary prepares a snapshot.
-func (f *follower) line(ctx context.Context) (string, error) {
-	for {
-		if err := f.read(ctx, func() bool { return bytes.IndexByte(f.stream, '\n') >= 0 }); err != nil {
-			return "", err
-		}
-		line, rest, _ := bytes.Cut(f.stream, []byte("\n"))
-		f.stream = rest
-		if text := strings.TrimSpace(string(line)); text != "" {
-			return text, nil
-		}
+func (w *World) followerActions() []sentence {
+	return []sentence{
+		{`a client follows the writes of node ` + one + `(?: as "([^"]*)")?`, w.followsWrites},
 	}
 }
 
-// psync asks for the stream from an offset on, after any REPLCONF, and returns the answer.
-func (w *World) psync(m *member, id string, next int64, announced ...string) (*follower, string, error) {
-	requests := [][]string{{"PSYNC", id, strconv.FormatInt(next, 10)}}
-	if len(announced) > 0 {
-		requests = append([][]string{append([]string{"REPLCONF"}, announced...)}, requests...)
+func (w *World) followerStatements() []sentence {
+	return []sentence{
+		{`the client has received the writes:`, w.hasReceivedWrites},
+		{`the client receives the same writes again from each of (\d+) places in the backlog`, w.receivesAgain},
+		{`node ` + one + ` lets a replica continue only within its backlog`, w.continuesWithinBacklog},
 	}
-	f, err := w.openLink(m, requests...)
-	if err != nil {
-		return nil, "", err
-	}
-	f.id, f.first = id, next
-	ctx, cancel := w.limited()
-	defer cancel()
-	answer, err := f.line(ctx)
-	if text, isError := strings.CutPrefix(answer, "-"); isError {
-		err = f.refused([]string{"PSYNC"}, wireValue{Kind: wire.Error, Text: text})
-	}
-	if err != nil {
-		f.conn.Close()
-		return nil, "", w.silence(m, err)
-	}
-	return f, answer, nil
 }
 
 // backlog is what a node says of its backlog.
@@ -188,13 +108,6 @@ func (w *World) checkCommands(node, anyOrder string, got, wanted []string) error
 	return w.checkEqual(node, strings.Join(got, "; "), strings.Join(wanted, "; "))
 }
 
-// look reads what arrives in a short time, and reports whether the link is still open.
-func (f *follower) look(ctx context.Context) (open bool) {
-	ctx, cancel := context.WithTimeout(ctx, pollInterval)
-	defer cancel()
-	return !isReset(f.read(ctx, func() bool { return false }))
-}
-
 // writtenRows returns the commands of a table as text.
 func (w *World) writtenRows(table *godog.Table) (all []string, err error) {
 	for _, row := range table.Rows[1:] {
@@ -205,14 +118,6 @@ func (w *World) writtenRows(table *godog.Table) (all []string, err error) {
 		all = append(all, written(args))
 	}
 	return all, nil
-}
-
-// writes returns the complete commands in the stream that change something.
-func (f *follower) writes() ([]string, error) {
-	all, err := commandsIn(f.stream)
-	return slices.DeleteFunc(all, func(text string) bool {
-		return text == "PING" || strings.HasPrefix(text, "REPLCONF ")
-	}), err
 }
 
 // commandsIn returns the complete commands of a stream or a file as text, without SELECT.

@@ -15,6 +15,26 @@ import (
 // Steps with several clients that play replicas, and have names. A follower reads and acknowledges only when a step
 // says so, and so can be a replica that is slow, silent or stuck.
 
+func (w *World) namedFollowerActions() []sentence {
+	return []sentence{
+		{`follower (\w+) sends "(.*)" to node ` + one, w.followerSends},
+		{`follower (\w+) continues at the end of the stream of node ` + one, w.followerContinues},
+		{`follower (\w+) leaves`, w.followerLeaves},
+	}
+}
+
+func (w *World) namedFollowerStatements() []sentence {
+	return []sentence{
+		{`follower (\w+) receives a snapshot (with its length|between two marks) that (has|lacks) (".*")`,
+			w.followerGetsSnapshot},
+		{`follower (\w+) receives the first (\d+) bytes of its snapshot`, w.followerGetsBeginning},
+		{`follower (\w+) receives an empty line`, w.followerGetsEmptyLine},
+		{`follower (\w+) has received the writes(, in any order)?:`, w.followerHasWrites},
+		{`the link of follower (\w+) is (open|closed)`, w.followerLinkIs},
+		{`node ` + one + ` counts the lag of follower (\w+) from its PSYNC`, w.countsLagFromPSYNC},
+	}
+}
+
 // namedFollower is a follower that stays connected from one step to the next.
 type namedFollower struct {
 	follower

@@ -22,7 +22,7 @@ import (
 // appearing matches how a client or a node connects.
 const appearing = `(in plain text|without a certificate|with an expired certificate|with a certificate of strangers|with a certificate of the cluster)`
 
-func (w *World) secureActions() []sentence {
+func (w *World) tlsActions() []sentence {
 	return []sentence{
 		{`every node takes clients in plain text as well`, w.openPlainPorts},
 		{`a client in plain text sends "([^"]*)" to node ` + one, w.sendsInPlainText},
@@ -31,7 +31,7 @@ func (w *World) secureActions() []sentence {
 	}
 }
 
-func (w *World) secureStatements() []sentence {
+func (w *World) tlsStatements() []sentence {
 	return []sentence{
 		{who + ` (serves?|turns? away) a client ` + appearing,
 			func(subject, verb, how string) error { return w.treats(subject, verb, how, w.serves) }},

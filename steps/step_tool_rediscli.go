@@ -20,14 +20,14 @@ import (
 
 // Steps that run the redis-cli on the PATH, whatever its version.
 
-func (w *World) toolsActions() []sentence {
+func (w *World) redisCLIActions() []sentence {
 	return []sentence{
 		{`redis-cli runs "([^"]*)"`, w.runsRedisCLI},
 		{`a server S that is no cluster node holds (\d+) keys`, w.giveStandalone},
 	}
 }
 
-func (w *World) toolsStatements() []sentence {
+func (w *World) redisCLIStatements() []sentence {
 	return []sentence{
 		{`redis-cli succeeds`, func() error { return w.redisCLIEnded(true) }},
 		{`redis-cli fails`, func() error { return w.redisCLIEnded(false) }},
@@ -154,18 +154,6 @@ func (w *World) checkFindsFault() error {
 		return err
 	}
 	return w.check("", run.failed != nil, run.outcome(), run.command+" fails")
-}
-
-// scratchDir returns a temporary folder for files of tools, which is deleted after the scenario.
-func (w *World) scratchDir() (string, error) {
-	if w.scratch == "" {
-		dir, err := os.MkdirTemp("", "clusterspec-scratch-")
-		if err != nil {
-			return "", err
-		}
-		w.scratch = dir
-	}
-	return w.scratch, nil
 }
 
 // backedUp is a node in the nodes.json of redis-cli.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"time"
 )
 
 func (w *World) topologyStatements() []sentence {
@@ -16,21 +15,13 @@ func (w *World) topologyStatements() []sentence {
 		{who + ` knows? only itself`, w.knowsOnlyItself},
 		{who + ` lists? only nodes ` + list, w.listOnly},
 		{who + ` (?:do|does) not list node ` + one, w.doNotList},
-		{who + ` lists? ` + one + ` as a replica of ` + one, w.listAsReplica},
-		{who + ` lists? ` + one + ` as a primary`, w.listAsPrimary},
-		{`nodes? ` + list + ` (?:are|is|stays?) (?:a replica|replicas)`, w.areReplicas},
 		{who + ` names? ` + one + ` as the owner of slot (\d+)`, w.nameOwner},
 		{who + ` assigns? slots (.+)`, w.assignSlots},
 		{who + ` counts? (\d+) slots of (.+)`, w.countSlots},
 		{`every node gives the same ids, addresses, roles and slots in CLUSTER NODES`, w.allAgree},
 		{`every running node describes the others as they describe themselves`, w.describeEachOther},
-		{`CLUSTER NODES on ` + who + ` dates the last pong of node ` + one + ` at most (\d+) node timeouts? back`,
-			w.datesPong},
-		{`every line of CLUSTER NODES has the form id, address, flags, primary, ping, pong, epoch, link, slots`,
-			w.linesHaveTheForm},
 		{`CLUSTER NODES on node ` + one + ` shows slot (\d+) (migrating to|importing from) ` + one, w.showsOpenSlot},
 		{`CLUSTER NODES on node ` + one + ` shows no open slot`, w.showsNoOpenSlot},
-		{`every replica is in sync with its primary`, w.replicasAreInSync},
 		{`no primary has an open slot`, w.noPrimaryHasOpenSlot},
 		{`no node has an open slot`, func() error { return w.eachView("every running node", w.noOpenSlot) }},
 	}
@@ -90,25 +81,6 @@ func (w *World) doNotList(subject, name string) error {
 	})
 }
 
-func (w *World) listAsReplica(subject, name, primary string) error {
-	return w.eachView(subject, func(v *view) error {
-		return w.checkEqual(v.of.name, name+" is "+v.role(name), name+" is replica of "+primary)
-	})
-}
-
-func (w *World) listAsPrimary(subject, name string) error {
-	return w.eachView(subject, func(v *view) error {
-		return w.checkEqual(v.of.name, name+" is "+v.role(name), name+" is primary")
-	})
-}
-
-func (w *World) areReplicas(names string) error {
-	return w.eachView("nodes "+names, func(v *view) error {
-		role := v.role(v.of.name)
-		return w.check(v.of.name, strings.HasPrefix(role, "replica"), "it is "+role, "it is a replica")
-	})
-}
-
 func (w *World) nameOwner(subject, owner string, slot int) error {
 	return w.eachView(subject, func(v *view) error {
 		return w.checkEqual(v.of.name, fmt.Sprintf("slot %d is owned by %s", slot, v.owner(slot)),
@@ -159,46 +131,6 @@ func (w *World) allAgree() error {
 			first, before = v.of.name, v.configuration()
 		}
 		return w.check(v.of.name, v.configuration() == before, v.configuration(), "what node "+first+" says:\n"+before)
-	})
-}
-
-// nodeLine matches a line of CLUSTER NODES.
-var nodeLine = regexp.MustCompile(
-	`^[0-9a-f]{40} \S*:\d+@\d+(,\S*)* [a-z?,]+ ([0-9a-f]{40}|-) \d+ \d+ \d+ (dis)?connected( \d+(-\d+)?| \[\d+-[<>]-[0-9a-f]{40}\])*$`)
-
-func (w *World) linesHaveTheForm() error {
-	return w.each("every running node", func(m *member) error {
-		text, err := m.askText(w.ctx, "CLUSTER", "NODES")
-		if err != nil {
-			return w.silence(m, err)
-		}
-		for _, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
-			if err := w.check(m.name, nodeLine.MatchString(line), line,
-				"id ip:port@busport flags primary ping pong epoch link slots"); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// datesPong compares the time of the last pong with the node's own clock.
-func (w *World) datesPong(subject, name string, timeouts int) error {
-	return w.eachView(subject, func(v *view) error {
-		reply, err := w.ask(v.of, "TIME")
-		if err != nil {
-			return err
-		}
-		if len(reply.Items) != 2 {
-			return w.check(v.of.name, false, reply.String(), "seconds and microseconds")
-		}
-		now := time.Unix(number64(reply.Items[0].Text), 1000*number64(reply.Items[1].Text))
-		l, _ := v.line(name)
-		age := now.Sub(time.UnixMilli(l.PongReceived))
-		limit := time.Duration(timeouts) * w.nodeTimeout
-		return w.check(v.of.name, 0 <= age && age <= limit,
-			fmt.Sprintf("a pong of node %s %v ago (%d)", name, age, l.PongReceived),
-			fmt.Sprintf("one at most %v ago", limit))
 	})
 }
 

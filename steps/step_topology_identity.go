@@ -3,11 +3,7 @@ package steps
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
-
-	"github.com/clusterspec/clusterspec/compose/target"
-	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
 func (w *World) identityStatements() []sentence {
@@ -17,8 +13,8 @@ func (w *World) identityStatements() []sentence {
 		{who + ` marks its own id with "myself" in CLUSTER NODES`, w.marksMyself},
 		{who + ` has the id it had before`, w.keptID},
 		{`node ` + one + ` has another id than before`, w.changedID},
-		{`nodes\.conf of ` + who +
-			` names all (\d+) nodes, marks one as "myself" and ends with currentEpoch and lastVoteEpoch`, w.nodesConf},
+		{`nodes ` + list + ` (are|are not) of one shard`, w.areOfOneShard},
+		{`node ` + one + ` is of the same shard as before`, w.isOfSameShard},
 	}
 }
 
@@ -83,34 +79,6 @@ func (w *World) changedID(name string) error {
 	})
 }
 
-func (w *World) nodesConf(subject string, count int) error {
-	return w.each(subject, func(m *member) error {
-		reader, able := m.Node.(target.ConfReader)
-		if !able {
-			return &unsupported{"the target cannot show nodes.conf"}
-		}
-		text, err := reader.NodesConf()
-		if err != nil {
-			return err
-		}
-		return w.checkNodesConf(m, text, count)
-	})
-}
-
-func (w *World) checkNodesConf(m *member, text string, count int) error {
-	lines, epochs, err := wire.ParseNodesConf(text)
-	if err != nil {
-		return w.check(m.name, false, fmt.Sprintf("%v in %q", err, text), "a nodes.conf")
-	}
-	own := slices.IndexFunc(lines, func(l wire.NodeLine) bool { return l.HasFlag("myself") && l.ID == m.id })
-	_, current := epochs["currentEpoch"]
-	_, vote := epochs["lastVoteEpoch"]
-	got := fmt.Sprintf("%d nodes, itself among them: %t, currentEpoch: %t, lastVoteEpoch: %t", len(lines), own >= 0,
-		current, vote)
-	return w.checkEqual(m.name, got,
-		fmt.Sprintf("%d nodes, itself among them: true, currentEpoch: true, lastVoteEpoch: true", count))
-}
-
 func (w *World) epochsDiffer() error {
 	return w.eachView("every running node", func(v *view) error {
 		owners := map[uint64]string{}
@@ -140,4 +108,37 @@ func (w *World) hasGreatestEpoch(name string) error {
 		}
 		return w.checkEqual(v.of.name, "greatest is that of "+greatest, "greatest is that of "+name)
 	})
+}
+
+func (w *World) areOfOneShard(names, are string) error {
+	first := ""
+	return w.each("nodes "+names, func(m *member) error {
+		id, err := m.askText(w.ctx, "CLUSTER", "MYSHARDID")
+		if err != nil {
+			return w.silence(m, err)
+		}
+		m.shard = id
+		if first == "" {
+			first = id
+			return w.check(m.name, idForm.MatchString(id), id, "40 lower-case hexadecimal digits")
+		}
+		return w.check(m.name, (id == first) == (are == "are"), id,
+			"shard ids that "+are+" the same; the first is "+first)
+	})
+}
+
+// isOfSameShard compares a node's shard id with the one that it had when a step last asked for it.
+func (w *World) isOfSameShard(name string) error {
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	if m.shard == "" {
+		return nonsense("no step has asked for the shard of node %s before", name)
+	}
+	id, err := m.askText(w.ctx, "CLUSTER", "MYSHARDID")
+	if err != nil {
+		return w.silence(m, err)
+	}
+	return w.check(name, id == m.shard, "shard id "+id, "shard id "+m.shard+", as before")
 }

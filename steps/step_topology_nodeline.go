@@ -2,10 +2,9 @@ package steps
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
-
-	"github.com/clusterspec/clusterspec/compose/target"
 )
 
 // Steps about the exact form of a node's line in CLUSTER NODES and nodes.conf.
@@ -14,7 +13,14 @@ func (w *World) nodeLineStatements() []sentence {
 	return []sentence{
 		{`CLUSTER NODES on ` + who + ` writes the (address|flags) of node ` + one + ` as "([^"]*)"`, w.writesField},
 		{who + ` suspects no node before its ping is a node timeout old`, w.suspectsNoSooner},
-		{`node ` + one + ` refuses to start, perhaps by a failed assertion`, w.refusesByAssertion},
+		{`every line of CLUSTER NODES has the form id, address, flags, primary, ping, pong, epoch, link, slots`,
+			w.linesHaveTheForm},
+		{`CLUSTER NODES on ` + who + ` dates the last pong of node ` + one + ` at most (\d+) node timeouts? back`,
+			w.datesPong},
+		{who + ` flags? node ` + one + ` as "([a-z]+)"`,
+			func(subject, name, flag string) error { return w.isFlagged(subject, name, flag, true) }},
+		{who + ` do(?:es)? not flag node ` + one + ` as "([a-z]+)"`,
+			func(subject, name, flag string) error { return w.isFlagged(subject, name, flag, false) }},
 	}
 }
 
@@ -58,29 +64,53 @@ func (w *World) suspectsNoSooner(subject string) error {
 	})
 }
 
-// refusesByAssertion is refusesToStart for files at which redis-server ends on purpose with the report of a crash. That
-// report then breaks no invariant; any other crash still does.
-func (w *World) refusesByAssertion(name string) error {
-	m, err := w.node(name)
-	if err != nil {
-		return err
+// nodeLine matches a line of CLUSTER NODES.
+var nodeLine = regexp.MustCompile(
+	`^[0-9a-f]{40} \S*:\d+@\d+(,\S*)* [a-z?,]+ ([0-9a-f]{40}|-) \d+ \d+ \d+ (dis)?connected( \d+(-\d+)?| \[\d+-[<>]-[0-9a-f]{40}\])*$`)
+
+func (w *World) linesHaveTheForm() error {
+	return w.each("every running node", func(m *member) error {
+		text, err := m.askText(w.ctx, "CLUSTER", "NODES")
+		if err != nil {
+			return w.silence(m, err)
+		}
+		for _, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
+			if err := w.check(m.name, nodeLine.MatchString(line), line,
+				"id ip:port@busport flags primary ping pong epoch link slots"); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// datesPong compares the time of the last pong with the node's own clock.
+func (w *World) datesPong(subject, name string, timeouts int) error {
+	return w.eachView(subject, func(v *view) error {
+		reply, err := w.ask(v.of, "TIME")
+		if err != nil {
+			return err
+		}
+		if len(reply.Items) != 2 {
+			return w.check(v.of.name, false, reply.String(), "seconds and microseconds")
+		}
+		now := time.Unix(number64(reply.Items[0].Text), 1000*number64(reply.Items[1].Text))
+		l, _ := v.line(name)
+		age := now.Sub(time.UnixMilli(l.PongReceived))
+		limit := time.Duration(timeouts) * w.nodeTimeout
+		return w.check(v.of.name, 0 <= age && age <= limit,
+			fmt.Sprintf("a pong of node %s %v ago (%d)", name, age, l.PongReceived),
+			fmt.Sprintf("one at most %v ago", limit))
+	})
+}
+
+func (w *World) isFlagged(subject, name, flag string, wanted bool) error {
+	want := name + " has the flag " + flag
+	if !wanted {
+		want = name + " does not have the flag " + flag
 	}
-	reader, able := m.Node.(target.LogReader)
-	if !able {
-		return w.refusesToStart(name)
-	}
-	if err := w.noCrash(); err != nil {
-		return err
-	}
-	if err := w.refusesToStart(name); err != nil {
-		return err
-	}
-	log, err := reader.Log()
-	if err != nil {
-		return fmt.Errorf("reading the log of node %s: %w", name, err)
-	}
-	if strings.Contains(log, "ASSERTION FAILED") || strings.Contains(log, "Guru Meditation") {
-		m.excusedLog, w.restored = log, false
-	}
-	return nil
+	return w.eachView(subject, func(v *view) error {
+		l, _ := v.line(name)
+		return w.check(v.of.name, l.HasFlag(flag) == wanted, fmt.Sprintf("%s has the flags %v", name, l.Flags), want)
+	})
 }

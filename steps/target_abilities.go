@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
-	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
 // abilities maps the names of @needs: tags to functions that check a started node. Each returns what is missing, or "".
@@ -218,50 +216,6 @@ func commandMissing(name string) func(context.Context, target.Node) string {
 func hasCommand(ctx context.Context, n target.Node, name string) bool {
 	reply, err := target.Ask(ctx, n.Addr(), "COMMAND", "INFO", name)
 	return err == nil && len(reply.Items) == 1 && len(reply.Items[0].Items) > 0
-}
-
-// lackOf classifies the reason why a scenario cannot run on a target.
-func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
-	if command := (&reports.Result{Reason: reason}).WaitsFor(); command != "" {
-		return &reports.Lack{Of: reports.LackServer, Name: command}
-	}
-	for _, need := range s.Needs {
-		if since := abilitySince[need]; since != "" && reason == c.missing[need] {
-			return &reports.Lack{Of: reports.LackVersion, Name: since}
-		}
-		if reason == cmp.Or(c.missing[need], missingLibrary(need)) {
-			of := reports.LackTarget
-			// nodes that the suite did not start cannot get its disks
-			if reports.OfMachine(need) && !(c.exists && need == "full-disk") {
-				of = reports.LackMachine
-			}
-			return &reports.Lack{Of: of, Name: need}
-		}
-	}
-	if absent, _ := c.profile.For(s.ID); absent != "" ||
-		s.Since != "" && c.level != "" && catalogue.CompareVersions(c.level, s.Since) < 0 {
-		return &reports.Lack{Of: reports.LackVersion, Name: s.Since}
-	}
-	return &reports.Lack{Of: reports.LackLeave}
-}
-
-// lacking is an error with the lack that prevents a scenario.
-type lacking struct {
-	reports.Lack
-	error
-}
-
-func (l *lacking) Unwrap() error { return l.error }
-
-// lackIn returns the lack that made a scenario unsupported.
-func lackIn(x *reports.Result, err error) *reports.Lack {
-	if command := x.WaitsFor(); command != "" {
-		return &reports.Lack{Of: reports.LackServer, Name: command}
-	}
-	if l := (*lacking)(nil); errors.As(err, &l) {
-		return &l.Lack
-	}
-	return nil
 }
 
 // missingOf returns the abilities that a node lacks, with the reason.

@@ -1,17 +1,13 @@
 package steps
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
-	"path"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
+	"sync"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
@@ -194,95 +190,24 @@ func servesConcurrentClients(ctx context.Context, n target.Node) error {
 		"A cluster has many clients, so each connection wants a thread of its own, or all of them one loop")
 }
 
-// nameOf returns a short name: "redis-server 7.0.15", "docker:redis:7.4", "reference".
-func nameOf(t target.Target, d reports.Target) string {
-	if t.Kind() != "exec" {
-		return t.Spec()
+// joinAll examines all targets at the same time.
+func joinAll(ctx context.Context, o *Options, p plan) []*candidate {
+	candidates := make([]*candidate, len(o.Targets))
+	var joining sync.WaitGroup
+	for i, t := range o.Targets {
+		joining.Go(func() {
+			noticing := target.WithNotice(ctx, func(text string) {
+				o.tell(reports.Event{Waiting: &reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(),
+					Reason: text}})
+			})
+			candidates[i] = join(noticing, t, o, p)
+			candidates[i].report.Named = !o.Proposed
+			if i < len(o.Names) && o.Names[i] != "" {
+				candidates[i].report.Name, candidates[i].report.Label = o.Names[i], o.Names[i]
+			}
+		})
 	}
-	return strings.TrimSpace(programOf(strings.TrimPrefix(t.Spec(), "exec:")) + " " + d.Version)
-}
-
-// runners matches programs that start another program, which is the one that matters.
-var runners = regexp.MustCompile(
-	`^(env|nohup|nice|sh|bash|java|node|deno|bun|php|ruby|perl|lua|python[0-9.]*|pypy[0-9.]*)$`)
-
-// wordsOfLine matches the words of a command line, quoted or not.
-var wordsOfLine = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
-
-// programOf returns the program of a command line: "server.py" for "env MODE=1 python3 -u ./server.py --port {port}".
-func programOf(line string) string {
-	words := wordsOfLine.FindAllString(line, -1)
-	name := path.Base(words[0])
-	for _, word := range words[1:] {
-		if !runners.MatchString(name) {
-			break
-		}
-		if word = strings.Trim(word, `'"`); !strings.HasPrefix(word, "-") && !strings.ContainsAny(word, "={") {
-			name = path.Base(word)
-		}
-	}
-	return name
-}
-
-// uniqueNames numbers targets with the same name.
-func uniqueNames(candidates []*candidate) {
-	seen := map[string]int{}
-	for _, c := range candidates {
-		seen[c.report.Name]++
-		if n := seen[c.report.Name]; n > 1 {
-			c.report.Name += " #" + strconv.Itoa(n)
-		}
-	}
-}
-
-// cannotRun returns a verdict and the reason if a scenario cannot run on the target, otherwise "".
-func (c *candidate) cannotRun(s *catalogue.Scenario, o *Options) (reports.Verdict, string) {
-	if s.Since != "" && c.level != "" && catalogue.CompareVersions(c.level, s.Since) < 0 {
-		return reports.Unsupported, fmt.Sprintf("it is like Redis %s, and this is asked for since %s", c.level, s.Since)
-	}
-	if absent, _ := c.profile.For(s.ID); absent != "" {
-		return reports.Unsupported, absent
-	}
-	if command := c.waitsFor(s); command != "" && !c.isTooOld(s) {
-		return o.lacking(), reports.NotThere(command, "it was answered by "+c.absent[command])
-	}
-	for _, need := range s.Needs {
-		if reason := c.rulesOut(need); reason != "" {
-			return reports.Unsupported, reason
-		}
-	}
-	for _, need := range s.Needs {
-		if reason := cmp.Or(c.missing[need], missingLibrary(need)); reason != "" {
-			return o.lacking(), reason
-		}
-	}
-	if needed := neededPermission(s); c.exists && needed > o.permission() {
-		return o.lacking(), "the suite did not start this cluster, and the scenario would change it; " + needed.flag()
-	}
-	return "", ""
-}
-
-// isTooOld reports whether the target is a release from before an ability that the scenario needs.
-func (c *candidate) isTooOld(s *catalogue.Scenario) bool {
-	return c.level != "" && slices.ContainsFunc(s.Needs, func(need string) bool {
-		return abilitySince[need] != "" && c.missing[need] != ""
-	})
-}
-
-// rulesOut says why the chosen target can never have an ability, whatever is installed on the machine. --require does
-// not turn this into a failure.
-func (c *candidate) rulesOut(need string) string {
-	atStart := slices.ContainsFunc(trials(), func(t trial) bool { return slices.Contains(t.abilities, need) })
-	if need == "config-file" || abilitySince[need] != "" || atStart && c.exists {
-		return c.missing[need]
-	}
-	return ""
-}
-
-// lacking returns the verdict for scenarios that need a missing ability.
-func (o *Options) lacking() reports.Verdict {
-	if o.Require {
-		return reports.Fail
-	}
-	return reports.Unsupported
+	joining.Wait()
+	uniqueNames(candidates)
+	return candidates
 }

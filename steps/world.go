@@ -2,19 +2,9 @@ package steps
 
 import (
 	"context"
-	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
-	"reflect"
-	"regexp"
-	"slices"
-	"strconv"
-	"strings"
-	"sync"
 	"time"
-
-	"github.com/cucumber/godog"
-	messages "github.com/cucumber/messages/go/v21"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/reports"
@@ -85,96 +75,6 @@ func newWorld(p *pool) *World {
 	return &World{pool: p, nodeTimeout: p.nodeTimeout, clients: map[string]*client{}, restored: true}
 }
 
-// sentence defines a step: an expression and its method.
-type sentence struct {
-	expr   string
-	method any
-}
-
-// register gives godog the definitions that match a step of the scenario. To add all of them to every scenario would
-// take longer than most scenarios do.
-func (w *World) register(sc *godog.ScenarioContext, steps []*messages.PickleStep) {
-	add := func(expr string, method func() any) {
-		p := pattern(expr)
-		if slices.ContainsFunc(steps, func(s *messages.PickleStep) bool { return p.MatchString(s.Text) }) {
-			sc.Step(p, method())
-		}
-	}
-	for _, s := range slices.Concat(w.actions(), w.earlierActions()) {
-		add(s.expr, func() any { return s.method })
-	}
-	for _, s := range slices.Concat(w.statements(), w.earlierStatements()) {
-		add(s.expr, func() any { return s.method })
-		add(`within (\d+) node timeouts? `+s.expr, func() any { return w.timed(s.method, w.within) })
-		add(`for (\d+) node timeouts? `+s.expr, func() any { return w.timed(s.method, w.throughout) })
-	}
-}
-
-// patterns caches the compiled expressions, which are the same for every scenario.
-var patterns sync.Map // expression to *regexp.Regexp
-
-// pattern compiles an expression that must match a whole step.
-func pattern(expr string) *regexp.Regexp {
-	if compiled, done := patterns.Load(expr); done {
-		return compiled.(*regexp.Regexp)
-	}
-	compiled := regexp.MustCompile("^" + expr + "$")
-	patterns.Store(expr, compiled)
-	return compiled
-}
-
-// actions returns the steps that do something.
-func (w *World) actions() []sentence {
-	return slices.Concat(w.setupActions(), w.clientActions(), w.distributionActions(), w.migrationActions(),
-		w.trafficActions(),
-		w.kindsActions(), w.everyWriteActions(), w.infoActions(),
-		w.failureActions(), w.pubsubActions(), w.libraryActions(), w.exporterActions(),
-		w.busActions(), w.puppetActions(), w.puppetHeaderActions(), w.puppetTargetActions(),
-		w.replicationActions(), w.toolsActions(), w.faultsActions(),
-		w.endpointActions(), w.rawActions(), w.waitersActions(), w.eachCommandActions(),
-		w.control.actions(w), w.atomicActions(), w.secureActions(), w.optionsActions(), w.conditionsActions(),
-		w.everyOptionActions(), w.portraitActions())
-}
-
-// statements returns the steps that check something. They may also begin with "within" or "for" a number of node
-// timeouts.
-func (w *World) statements() []sentence {
-	return slices.Concat(w.topologyStatements(), w.infoStatements(), w.clusterSlotsStatements(),
-		w.identityStatements(), w.epochStatements(), w.clientStatements(),
-		w.distributionStatements(), w.migrationStatements(), w.trafficStatements(), w.kindsStatements(),
-		w.everyWriteStatements(), w.everyChangeStatements(), w.expiredStatements(),
-		w.eachCommandStatements(), w.everyWaitStatements(), w.modelStatements(),
-		w.failureStatements(), w.pubsubStatements(), w.libraryStatements(), w.exporterStatements(),
-		w.busStatements(), w.puppetStatements(), w.puppetHeaderStatements(), w.puppetTargetStatements(),
-		w.nodeLineStatements(), w.replicationStatements(), w.toolsStatements(), w.faultsStatements(),
-		w.endpointStatements(), w.rawStatements(), w.waitersStatements(), w.control.statements(w), w.atomicStatements(),
-		w.secureStatements(), w.optionsStatements(), w.survivalStatements(), w.conditionsStatements(),
-		w.everyOptionStatements(), w.everyRuleStatements(), w.everyCountStatements(), w.portraitStatements(),
-		w.refusedStatements(), w.sameResultStatements())
-}
-
-// timed makes the method of `within 5 node timeouts <statement>` from that of the statement: it takes the number as its
-// first argument.
-func (w *World) timed(method any, waiting func(timeouts int, holds func() error) error) any {
-	m := reflect.ValueOf(method)
-	in := []reflect.Type{reflect.TypeFor[int]()}
-	for i := range m.Type().NumIn() {
-		in = append(in, m.Type().In(i))
-	}
-	signature := reflect.FuncOf(in, []reflect.Type{reflect.TypeFor[error]()}, false)
-	return reflect.MakeFunc(signature, func(args []reflect.Value) []reflect.Value {
-		err := waiting(int(args[0].Int()), func() error {
-			err, _ := m.Call(args[1:])[0].Interface().(error)
-			return err
-		})
-		result := reflect.New(reflect.TypeFor[error]()).Elem()
-		if err != nil {
-			result.Set(reflect.ValueOf(err))
-		}
-		return []reflect.Value{result}
-	}).Interface()
-}
-
 // chance returns a random generator that depends only on the seed and the scenario.
 func (w *World) chance() *rand.Rand {
 	id := fnv.New64a()
@@ -195,87 +95,6 @@ func (w *World) check(node string, holds bool, got string, want ...string) error
 // checkEqual checks that got equals want.
 func (w *World) checkEqual(node, got, want string) error {
 	return w.check(node, got == want, got, want)
-}
-
-// soon polls, at first very often, for what a node does right after something else. The report does not list such
-// waits.
-func (w *World) soon(limit time.Duration, holds func() error) error {
-	began := time.Now()
-	for pause := 100 * time.Microsecond; ; pause = min(2*pause, pollInterval) {
-		err := holds()
-		if err == nil || time.Since(began) >= limit || !canChange(err) {
-			return err
-		}
-		time.Sleep(pause)
-	}
-}
-
-// within polls until the statement holds or the time is over. All attempts count as one check.
-func (w *World) within(timeouts int, holds func() error) error {
-	defer w.trace.polling()()
-	began, checks := time.Now(), w.checks
-	allowed := time.Duration(timeouts) * w.nodeTimeout
-	for {
-		w.checks = checks
-		err := holds()
-		used := time.Since(began)
-		if err == nil || used >= allowed || !canChange(err) {
-			w.recordWait(used, allowed)
-			return withTime(err, used, allowed)
-		}
-		select {
-		case <-w.ctx.Done():
-			return errInterrupted
-		case <-time.After(nextPoll(used)):
-		}
-	}
-}
-
-// throughout polls until the time is over or the statement fails. An attempt that ends late may have seen a later
-// state, so its failure counts only if it is the first attempt.
-func (w *World) throughout(timeouts int, holds func() error) error {
-	defer w.trace.polling()()
-	began, checks := time.Now(), w.checks
-	allowed := time.Duration(timeouts) * w.nodeTimeout
-	for looks := 0; time.Since(began) < allowed; looks++ {
-		w.checks = checks
-		err := holds()
-		used := time.Since(began)
-		isLate := looks > 0 && used >= allowed && canChange(err)
-		if err != nil && !isLate {
-			return withTime(err, used, allowed)
-		}
-		select {
-		case <-w.ctx.Done():
-			return errInterrupted
-		case <-time.After(pollInterval):
-		}
-	}
-	return nil
-}
-
-// canChange reports whether waiting may help. It does not for an invalid step.
-func canChange(err error) bool {
-	verdict := verdictOf(err)
-	return verdict == reports.Fail
-}
-
-// withTime adds the time waited to a failure.
-func withTime(err error, used, allowed time.Duration) error {
-	if f, ok := err.(*failure); ok {
-		timed := *f
-		timed.Waited = fmt.Sprintf("%s of %s", used.Round(time.Millisecond), allowed)
-		return &timed
-	}
-	return err
-}
-
-func (w *World) recordWait(used, allowed time.Duration) {
-	w.waits = append(w.waits, reports.Wait{
-		What:       strings.TrimSpace(w.step),
-		UsedMillis: used.Milliseconds(), AllowedMillis: allowed.Milliseconds(),
-		NodeTimeouts: float64(used) / float64(w.nodeTimeout), Allowed: float64(allowed) / float64(w.nodeTimeout),
-	})
 }
 
 // close releases everything the scenario has. The cluster returns to the pool.
@@ -317,13 +136,7 @@ func (w *World) close() {
 	}
 }
 
-// nonsense returns the error of an invalid step: the features are wrong, not the target.
-func nonsense(format string, args ...any) error {
-	return fmt.Errorf("invalid step: "+format, args...)
-}
-
-// number returns the value of digits that a regular expression has matched, or 0 for none.
-func number(digits string) int {
-	n, _ := strconv.Atoi(digits)
-	return n
+// limited returns a context for one command of a client.
+func (w *World) limited() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(w.ctx, clientLimit)
 }

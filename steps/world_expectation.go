@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"regexp"
@@ -213,9 +214,43 @@ func parseItems(v wireValue, text, end, between string) (_ wireValue, rest strin
 	return v, text[len(end):], nil
 }
 
-func number64(digits string) int64 {
-	n, _ := strconv.ParseInt(digits, 10, 64)
-	return n
+// judge compares a reply with what the step expects, or with the reply that the target's profile has instead.
+func (w *World) judge(m *member, value wireValue, text string) error {
+	text = cmp.Or(w.otherReplies[text], text)
+	resolved, err := w.resolve(text)
+	if err != nil {
+		return err
+	}
+	want, err := parseExpectation(m.adaptExpectation(resolved, value))
+	if err != nil {
+		return err
+	}
+	err = w.check(m.name, want.matches(value), value.String(), want.text)
+	// a request with a wrong number of arguments does not show that the command is missing
+	if f, failed := err.(*failure); failed && !strings.Contains(want.text, "wrong number of arguments") {
+		f.Absent = missingCommandIn(w.last.request, value)
+	}
+	return err
 }
 
-func itoa(n int) string { return strconv.Itoa(n) }
+// fits matches a text against a pattern: "from 1 to 5" for numbers, or a text in which "..." matches anything.
+func fits(want, got string) bool {
+	if m := integerRange.FindStringSubmatch("integer " + want); m != nil {
+		n, err := strconv.Atoi(got)
+		return err == nil && number(m[1]) <= n && n <= number(m[2])
+	}
+	parts := strings.Split(want, "...")
+	begin, rest := parts[0], parts[1:]
+	got, holds := strings.CutPrefix(got, begin)
+	for i, part := range rest {
+		if i == len(rest)-1 {
+			return holds && strings.HasSuffix(got, part)
+		}
+		at := strings.Index(got, part)
+		if at < 0 {
+			return false
+		}
+		got = got[at+len(part):]
+	}
+	return holds && got == ""
+}

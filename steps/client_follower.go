@@ -1,0 +1,168 @@
+package steps
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/compose/wire"
+)
+
+// follower is a client that receives the replication stream of a node, as a replica does. It has no data of its own, so
+// it begins at the end of the stream. The node needs a backlog, and so must have had a replica.
+type follower struct {
+	of     *member
+	conn   *wire.Conn
+	id     string // replication id
+	first  int64  // offset of the first byte of stream
+	stream []byte // what has arrived after the answer to PSYNC
+}
+
+// openLink sends requests on a new connection. The last one makes it the link of a replica, and its answer is not read.
+func (w *World) openLink(m *member, requests ...[]string) (*follower, error) {
+	ctx, cancel := w.limited()
+	defer cancel()
+	conn, err := wire.Dial(ctx, m.Addr())
+	if err != nil {
+		return nil, w.silence(m, err)
+	}
+	conn.Trace(func(e wire.Exchange) { w.trace.add(m.name, e) })
+	f := &follower{of: m, conn: conn}
+	last := len(requests) - 1
+	for _, request := range requests[:last] {
+		reply, err := conn.Do(ctx, request...)
+		if err == nil && reply.IsError() {
+			err = f.refused(request, reply)
+		}
+		if err != nil {
+			conn.Close()
+			return nil, w.silence(m, err)
+		}
+	}
+	if err := conn.Send(requests[last]...); err != nil {
+		conn.Close()
+		return nil, w.silence(m, err)
+	}
+	return f, nil
+}
+
+// refused returns the failure for an error in answer to a request of a replica.
+func (f *follower) refused(request []string, reply wireValue) error {
+	return &failure{Node: f.of.name, Want: []string{"no error in answer to " + request[0]}, Got: reply.String(),
+		Absent: missingCommandIn(request, reply)}
+}
+
+// read reads until enough has arrived.
+func (f *follower) read(ctx context.Context, enough func() bool) error {
+	for !enough() {
+		more, err := f.conn.ReceiveRaw(ctx)
+		if err != nil {
+			return err
+		}
+		f.stream = append(f.stream, more...)
+	}
+	return nil
+}
+
+// line takes the next line from the stream that is not empty. Empty lines come while a primary prepares a snapshot.
+func (f *follower) line(ctx context.Context) (string, error) {
+	for {
+		if err := f.read(ctx, func() bool { return bytes.IndexByte(f.stream, '\n') >= 0 }); err != nil {
+			return "", err
+		}
+		line, rest, _ := bytes.Cut(f.stream, []byte("\n"))
+		f.stream = rest
+		if text := strings.TrimSpace(string(line)); text != "" {
+			return text, nil
+		}
+	}
+}
+
+// look reads what arrives in a short time, and reports whether the link is still open.
+func (f *follower) look(ctx context.Context) (open bool) {
+	ctx, cancel := context.WithTimeout(ctx, pollInterval)
+	defer cancel()
+	return !isReset(f.read(ctx, func() bool { return false }))
+}
+
+// writes returns the complete commands in the stream that change something.
+func (f *follower) writes() ([]string, error) {
+	all, err := commandsIn(f.stream)
+	return slices.DeleteFunc(all, func(text string) bool {
+		return text == "PING" || strings.HasPrefix(text, "REPLCONF ")
+	}), err
+}
+
+// psync asks for the stream from an offset on, after any REPLCONF, and returns the answer.
+func (w *World) psync(m *member, id string, next int64, announced ...string) (*follower, string, error) {
+	requests := [][]string{{"PSYNC", id, strconv.FormatInt(next, 10)}}
+	if len(announced) > 0 {
+		requests = append([][]string{append([]string{"REPLCONF"}, announced...)}, requests...)
+	}
+	f, err := w.openLink(m, requests...)
+	if err != nil {
+		return nil, "", err
+	}
+	f.id, f.first = id, next
+	ctx, cancel := w.limited()
+	defer cancel()
+	answer, err := f.line(ctx)
+	if text, isError := strings.CutPrefix(answer, "-"); isError {
+		err = f.refused([]string{"PSYNC"}, wireValue{Kind: wire.Error, Text: text})
+	}
+	if err != nil {
+		f.conn.Close()
+		return nil, "", w.silence(m, err)
+	}
+	return f, answer, nil
+}
+
+// snapshot is what a client gets that asks a node for its data, as replicas and backup programs do.
+type snapshot struct {
+	announced bool // +FULLRESYNC came first
+	marked    bool // it stands between two marks; otherwise its length came first
+	file      []byte
+	ended     bool // the node has closed the connection after it
+}
+
+// snapshot takes a whole snapshot from the stream and, if told to, waits for the end of the connection.
+func (f *follower) snapshot(ctx context.Context, awaitEnd bool) (s snapshot, err error) {
+	head := ""
+	for !strings.HasPrefix(head, "$") {
+		if head, err = f.line(ctx); err != nil {
+			return s, err
+		}
+		if strings.HasPrefix(head, "-") {
+			return s, fmt.Errorf("the node answers %q", head)
+		}
+		s.announced = s.announced || strings.HasPrefix(head, "+FULLRESYNC ")
+	}
+	mark := ""
+	length := 0
+	if mark, s.marked = strings.CutPrefix(head, "$EOF:"); !s.marked {
+		if length, err = strconv.Atoi(head[1:]); err != nil || length < 0 {
+			return s, fmt.Errorf("the snapshot begins with %q", head)
+		}
+	}
+	err = f.read(ctx, func() bool {
+		return !s.marked && len(f.stream) >= length || s.marked && bytes.Contains(f.stream, []byte(mark))
+	})
+	if err != nil {
+		return s, fmt.Errorf("after %d bytes of the snapshot: %w", len(f.stream), err)
+	}
+	if s.marked {
+		s.file, f.stream, _ = bytes.Cut(f.stream, []byte(mark))
+	} else {
+		s.file, f.stream = f.stream[:length], f.stream[length:]
+	}
+	if !bytes.HasPrefix(s.file, []byte("REDIS")) && !bytes.HasPrefix(s.file, []byte("VALKEY")) {
+		return s, fmt.Errorf("the snapshot is no RDB file: it begins with %q", s.file[:min(9, len(s.file))])
+	}
+	if awaitEnd {
+		s.ended = isReset(f.read(ctx, func() bool { return false }))
+	}
+	return s, nil
+}

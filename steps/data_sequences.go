@@ -1,0 +1,231 @@
+package steps
+
+import (
+	_ "embed" // for data_writes.txt
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+//go:embed data_writes.txt
+var writesText string
+
+// writeSequence is a list of requests that belong together, and the commands that they test.
+type writeSequence struct {
+	commands []string
+	requests []string
+}
+
+// writeSequences returns those of data_writes.txt, which describes its format.
+func writeSequences() []writeSequence { return sequencesIn(writesText) }
+
+func sequencesIn(text string) (all []writeSequence) {
+	for line := range strings.Lines(text) {
+		line = strings.TrimRight(line, "\n")
+		switch {
+		case strings.HasPrefix(line, "#") || line == "":
+		case strings.HasPrefix(line, " "):
+			last := &all[len(all)-1]
+			last.requests = append(last.requests, strings.TrimSpace(line))
+		default:
+			all = append(all, writeSequence{commands: strings.Fields(line)})
+		}
+	}
+	return all
+}
+
+// commandsOf returns the names of a node's commands and subcommands.
+func (w *World) commandsOf(m *member) (map[string]bool, error) {
+	reply, err := w.ask(m, "COMMAND")
+	if err != nil {
+		return nil, err
+	}
+	names := map[string]bool{}
+	var add func(rows []wireValue)
+	add = func(rows []wireValue) {
+		for _, row := range rows {
+			if len(row.Items) == 0 {
+				continue
+			}
+			names[strings.ToLower(row.Items[0].Text)] = true
+			if len(row.Items) > 9 {
+				add(row.Items[9].Items)
+			}
+		}
+	}
+	add(reply.Items)
+	return names, nil
+}
+
+// knownSequences returns the sequences whose commands all these nodes know.
+func (w *World) knownSequences(members ...*member) (known []writeSequence, err error) {
+	knownBy := map[string]int{} // number of nodes by command
+	for _, m := range members {
+		names, err := w.commandsOf(m)
+		if err != nil {
+			return nil, err
+		}
+		for name := range names {
+			knownBy[name]++
+		}
+	}
+	told := 0
+	for _, s := range writeSequences() {
+		if !slices.ContainsFunc(s.commands, func(name string) bool { return knownBy[name] < len(members) }) {
+			known, told = append(known, s), told+len(s.commands)
+		}
+	}
+	const least = 90 // Redis 6.2 has more
+	return known, w.check(members[0].name, told >= least, fmt.Sprintf("%d known write commands", told),
+		fmt.Sprintf("%d", least))
+}
+
+// tagOn returns a hash tag of a slot that the node owns.
+func (w *World) tagOn(m *member) (string, error) {
+	v, err := w.view(m)
+	if err != nil {
+		return "", err
+	}
+	line, _ := v.line(m.name)
+	if len(line.Slots) == 0 {
+		return "", nonsense("node %s has no slots", m.name)
+	}
+	return keyOfSlot(line.Slots[0].From), nil
+}
+
+// nodeWithTag returns a node, and a hash tag of a slot that it owns.
+func (w *World) nodeWithTag(name string) (*member, string, error) {
+	m, err := w.node(name)
+	if err != nil {
+		return nil, "", err
+	}
+	tag, err := w.tagOn(m)
+	return m, tag, err
+}
+
+// eachSequence calls do with the requests of each sequence about keys that a node knows, and a prefix for the keys.
+func (w *World) eachSequence(name string, do func(m *member, keys string, requests []string) error) error {
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	known, err := w.knownSequences(m)
+	if err != nil {
+		return err
+	}
+	tag, err := w.tagOn(m)
+	if err != nil {
+		return err
+	}
+	for n, s := range known {
+		if strings.HasPrefix(s.commands[0], "function|") {
+			continue
+		}
+		if err := do(m, fmt.Sprintf("{%s}%d:", tag, n), s.requests); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var sequenceKey = regexp.MustCompile(`\$([1-3])`)
+
+// sendOfSequence sends one request of a sequence. keys is the prefix of its keys. The reply must not be an error.
+func (w *World) sendOfSequence(m *member, request, keys string) (reply wireValue, err error) {
+	args, err := sequenceWords(request)
+	if err != nil {
+		return reply, err
+	}
+	for i, arg := range args {
+		args[i] = sequenceKey.ReplaceAllString(arg, keys+"${1}")
+		if question, isOne := strings.CutPrefix(args[i], "<"); isOne {
+			reply, err := w.client("first").do(m, strings.Fields(strings.TrimSuffix(question, ">"))...)
+			if err != nil {
+				return reply, err
+			}
+			args[i] = reply.Text
+		}
+	}
+	if reply, err = w.client("first").do(m, args...); err != nil {
+		return reply, err
+	}
+	return reply, w.checkAccepted(m, args, reply)
+}
+
+// sequenceWords splits a request. Quoted words have the syntax of Go.
+func sequenceWords(request string) (all []string, err error) {
+	for rest := request; rest != ""; rest = strings.TrimLeft(rest, " ") {
+		if rest[0] != '"' {
+			word, after, _ := strings.Cut(rest, " ")
+			all, rest = append(all, word), after
+			continue
+		}
+		quoted, err := strconv.QuotedPrefix(rest)
+		if err != nil {
+			return nil, nonsense("%s has a quote that does not end", request)
+		}
+		word, err := strconv.Unquote(quoted)
+		if err != nil {
+			return nil, nonsense("%s: %v", request, err)
+		}
+		all, rest = append(all, word), rest[len(quoted):]
+	}
+	return all, nil
+}
+
+// batch collects requests of sequences for one pipeline.
+type batch struct {
+	w        *World
+	m        *member
+	requests [][]string
+	err      error
+}
+
+// add adds a request. If it depends on the reply to another one, the earlier ones are sent first.
+func (b *batch) add(request, keys string) {
+	if strings.Contains(request, `"<`) {
+		b.err = b.send()
+	}
+	b.words(request, keys)
+}
+
+// words adds a request after looking up the reply that it depends on, if any.
+func (b *batch) words(request, keys string) {
+	if b.err != nil {
+		return
+	}
+	args, err := sequenceWords(request)
+	if err != nil {
+		b.err = err
+		return
+	}
+	for i, arg := range args {
+		args[i] = sequenceKey.ReplaceAllString(arg, keys+"${1}")
+		question, isOne := strings.CutPrefix(args[i], "<")
+		if !isOne {
+			continue
+		}
+		reply, err := b.w.client("first").do(b.m, strings.Fields(strings.TrimSuffix(question, ">"))...)
+		if err != nil {
+			b.err = err
+			return
+		}
+		args[i] = reply.Text
+	}
+	b.requests = append(b.requests, args)
+}
+
+// send sends the requests, none of which may fail.
+func (b *batch) send() error {
+	if b.err != nil || len(b.requests) == 0 {
+		return b.err
+	}
+	replies, err := b.w.client("first").pipeline(b.m, b.requests...)
+	for i := 0; i < len(replies) && err == nil; i++ {
+		err = b.w.checkAccepted(b.m, b.requests[i], replies[i])
+	}
+	b.requests = nil
+	return err
+}

@@ -1,0 +1,248 @@
+package steps
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/compose/wire"
+)
+
+// portrait is what commands read of a key.
+type portrait struct {
+	text  string
+	times []int64 // when the key expires, and then each field of a hash
+	// a stream has pending entries that were deleted; XCLAIM, which servers write to the file, does not create these
+	dangling bool
+}
+
+// functionsKey stands for the functions among the portraits, which no key of a cluster's scenario is named like.
+const functionsKey = " functions"
+
+// portraits reads all keys of a node, and its functions.
+func (w *World) portraits(m *member) (map[string]portrait, error) {
+	names, err := w.commandsOf(m)
+	if err != nil {
+		return nil, err
+	}
+	held, err := w.held([]*member{m})
+	if err != nil {
+		return nil, err
+	}
+	all, err := w.portraitsOf(m, held[m], names["hpexpiretime"])
+	if err != nil {
+		return nil, err
+	}
+	libraries, err := w.ask(m, "FUNCTION", "LIST", "WITHCODE")
+	var texts []string
+	for _, library := range libraries.Items {
+		texts = append(texts, sortItems(library, 0).String())
+	}
+	slices.Sort(texts)
+	all[functionsKey] = portrait{text: strings.Join(texts, ", ")}
+	return all, err
+}
+
+// typeReads lists the requests that read a whole value of each type.
+var typeReads = map[string][][]string{
+	"string": {{"GET"}, {"STRLEN"}},
+	"list":   {{"LRANGE", "0", "-1"}, {"LLEN"}, {"LINDEX", "-1"}},
+	"set":    {{"SMEMBERS"}, {"SCARD"}},
+	"hash":   {{"HGETALL"}, {"HLEN"}},
+	"zset":   {{"ZRANGE", "0", "-1", "WITHSCORES"}, {"ZCARD"}, {"ZREVRANGE", "0", "-1"}},
+	"stream": {{"XINFO STREAM", "FULL", "COUNT", "0"}, {"XLEN"}},
+}
+
+// readsOf returns the requests for a key.
+func readsOf(kind, key string) (all [][]string) {
+	for _, read := range typeReads[kind] {
+		all = append(all, slices.Concat(strings.Fields(read[0]), []string{key}, read[1:]))
+	}
+	if all == nil && kindNamed(kind) != nil {
+		all = [][]string{kindNamed(kind).read(key)}
+	}
+	return all
+}
+
+// elementReads returns the requests that look for each element by its name.
+func elementReads(kind, key string, first wireValue, fieldsExpire bool) [][]string {
+	var elements []string
+	for i, item := range first.Items {
+		if kind == "set" || i%2 == 0 {
+			elements = append(elements, item.Text)
+		}
+	}
+	if len(elements) == 0 {
+		return nil
+	}
+	slices.Sort(elements)
+	switch kind {
+	case "set":
+		return [][]string{append([]string{"SMISMEMBER", key}, elements...)}
+	case "zset":
+		return [][]string{append([]string{"ZMSCORE", key}, elements...)}
+	case "hash":
+		all := [][]string{append([]string{"HMGET", key}, elements...)}
+		if fieldsExpire {
+			all = append(all, append([]string{"HPEXPIRETIME", key, "FIELDS", itoa(len(elements))}, elements...))
+		}
+		return all
+	}
+	return nil
+}
+
+// portraitsOf reads the keys in three pipelines: types, values, and elements by their names.
+func (w *World) portraitsOf(m *member, keys []string, fieldsExpire bool) (map[string]portrait, error) {
+	c := w.client("portraits")
+	requests := [][]string{{"READONLY"}}
+	for _, key := range keys {
+		requests = append(requests, []string{"TYPE", key}, []string{"PEXPIRETIME", key})
+	}
+	heads, err := c.pipeline(m, requests...)
+	if err != nil {
+		return nil, err
+	}
+	heads = heads[1:]
+	requests = [][]string{{"READONLY"}}
+	for i, key := range keys {
+		requests = append(requests, readsOf(heads[2*i].Text, key)...)
+	}
+	values, err := c.pipeline(m, requests...)
+	if err != nil {
+		return nil, err
+	}
+	all, byName := map[string]portrait{}, [][]string{{"READONLY"}}
+	values = values[1:]
+	for i, key := range keys {
+		kind := heads[2*i].Text
+		at, _ := heads[2*i+1].Int()
+		n := len(readsOf(kind, key))
+		text := kind
+		for _, value := range values[:n] {
+			text += " " + withoutOrder(kind, value).String()
+		}
+		if n > 0 {
+			byName = append(byName, elementReads(kind, key, values[0], fieldsExpire)...)
+		}
+		all[key], values = portrait{text, []int64{at}, kind == "stream" && isDangling(values[0])}, values[n:]
+	}
+	found, err := c.pipeline(m, byName...)
+	if err != nil {
+		return nil, err
+	}
+	for i, value := range found {
+		if i == 0 {
+			continue
+		}
+		p := all[byName[i][1]]
+		if byName[i][0] == "HPEXPIRETIME" {
+			for _, item := range value.Items {
+				at, _ := item.Int()
+				p.times = append(p.times, at)
+			}
+		} else {
+			p.text += " " + value.String()
+		}
+		all[byName[i][1]] = p
+	}
+	return all, nil
+}
+
+// isDangling reports whether a stream has pending entries that were deleted, by the reply to XINFO STREAM FULL.
+func isDangling(stream wireValue) bool {
+	entries, _ := stream.Get("entries")
+	groups, _ := stream.Get("groups")
+	exists := map[string]bool{}
+	for _, entry := range entries.Items {
+		exists[entry.Items[0].Text] = true
+	}
+	for _, group := range groups.Items {
+		pending, _ := group.Get("pending")
+		if slices.ContainsFunc(pending.Items, func(p wireValue) bool { return !exists[p.Items[0].Text] }) {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutOrder returns the reply without what may differ between two nodes with the same data.
+func withoutOrder(kind string, v wireValue) wireValue {
+	switch kind {
+	case "set":
+		return sortItems(v, 1)
+	case "hash":
+		return sortItems(v, 2)
+	case "stream":
+		return withoutTimes(v)
+	}
+	return v
+}
+
+// sortItems sorts groups of items by their text. With 0 it sorts the items of a map and of all values in it.
+func sortItems(v wireValue, group int) wireValue {
+	if v.Kind != wire.Array || len(v.Items) == 0 {
+		return v
+	}
+	if group == 0 {
+		var items []wireValue
+		for _, item := range v.Items {
+			items = append(items, sortItems(item, 0))
+		}
+		slices.SortFunc(items, func(a, b wireValue) int { return strings.Compare(a.String(), b.String()) })
+		v.Items = items
+		return v
+	}
+	groups := slices.Collect(slices.Chunk(v.Items, group))
+	slices.SortFunc(groups, func(a, b []wireValue) int { return strings.Compare(a[0].Text, b[0].Text) })
+	v.Items = slices.Concat(groups...)
+	return v
+}
+
+// ownFields lists what XINFO STREAM tells that depends on how and when the node got the stream.
+var ownFields = []string{"radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
+	"iids-added", "iids-duplicates"}
+
+func withoutTimes(v wireValue) wireValue {
+	var items []wireValue
+	for i := 0; i < len(v.Items); i++ {
+		if v.Items[i].Kind == wire.Bulk && slices.Contains(ownFields, v.Items[i].Text) {
+			i++
+			continue
+		}
+		items = append(items, withoutTimes(v.Items[i]))
+	}
+	v.Items = items
+	return v
+}
+
+func (w *World) checkPortraits(name string, got, want map[string]portrait, slack int64) error {
+	for _, key := range slices.Sorted(maps.Keys(want)) {
+		g, x := got[key], want[key]
+		found, wanted := fromDifference(g.text, x.text)
+		if err := w.check(name, g.text == x.text, cut(fmt.Sprintf("key %q: %s", key, found)),
+			cut(fmt.Sprintf("key %q: %s", key, wanted))); err != nil {
+			return err
+		}
+		same := slices.EqualFunc(g.times, x.times, func(a, b int64) bool { return max(a-b, b-a) <= slack })
+		if err := w.check(name, same, fmt.Sprintf("key %q expires at %d", key, g.times),
+			fmt.Sprintf("key %q expires at %d", key, x.times)); err != nil {
+			return err
+		}
+	}
+	return w.checkEqual(name, fmt.Sprintf("%d keys", len(got)), fmt.Sprintf("%d keys", len(want)))
+}
+
+// fromDifference returns the parts of two texts around the first difference.
+func fromDifference(a, b string) (string, string) {
+	if a == b {
+		return "", ""
+	}
+	at := 0
+	for at < len(a) && at < len(b) && a[at] == b[at] {
+		at++
+	}
+	const before = 40
+	from := max(0, at-before)
+	return a[from:], b[from:]
+}

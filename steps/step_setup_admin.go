@@ -1,0 +1,66 @@
+package steps
+
+import "github.com/clusterspec/clusterspec/compose/wire"
+
+func (w *World) administrationActions() []sentence {
+	return []sentence{
+		{`node ` + one + ` meets node ` + one, w.meets},
+		{`node ` + one + ` is given slots (\d+)-(\d+)`, w.giveSlots},
+		{`node ` + one + ` is given the (even|odd) slots`, w.giveEverySecondSlot},
+		{`the other nodes forget node ` + one, w.othersForget},
+		{`every node is told to delete slot (\d+)`, func(slot int) error { return w.everyNodeDeletes(slot, slot) }},
+		{`every node is told to delete slots (\d+)-(\d+)`, w.everyNodeDeletes},
+	}
+}
+
+func (w *World) meets(name, other string) error {
+	members, err := w.nodes(name + ", " + other)
+	if err != nil {
+		return err
+	}
+	return w.silence(members[0], members[0].demand(w.ctx, members[1].meetArgs()...))
+}
+
+func (w *World) giveSlots(name string, from, to int) error {
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	return w.silence(m, m.demand(w.ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(from, to)...)...))
+}
+
+// giveEverySecondSlot makes the longest list of slots that a node can have.
+func (w *World) giveEverySecondSlot(name, which string) error {
+	m, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	args := []string{"CLUSTER", "ADDSLOTS"}
+	for slot := range wire.Slots {
+		if (slot%2 == 0) == (which == "even") {
+			args = append(args, itoa(slot))
+		}
+	}
+	return w.silence(m, m.demand(w.ctx, args...))
+}
+
+func (w *World) othersForget(name string) error {
+	forgotten, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	return w.each("every node", func(m *member) error {
+		if m == forgotten {
+			return nil
+		}
+		return w.silence(m, m.demand(w.ctx, "CLUSTER", "FORGET", forgotten.id))
+	})
+}
+
+// everyNodeDeletes sends DELSLOTS to all nodes, the owner first: while it owns the slots, it announces them to the
+// others.
+func (w *World) everyNodeDeletes(from, to int) error {
+	return w.each("every node", func(m *member) error {
+		return w.silence(m, m.demand(w.ctx, append([]string{"CLUSTER", "DELSLOTS"}, slotArgs(from, to)...)...))
+	})
+}
