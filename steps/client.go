@@ -12,15 +12,15 @@ import (
 // clientLimit bounds one command of a client. It is long, because WAIT and MIGRATE take seconds.
 const clientLimit = 15 * time.Second
 
-// client sends a scenario's requests to the nodes that the steps name, and never acts on a reply. It keeps one
-// connection to each node, so that READONLY, ASKING and MULTI last.
+// client sends a scenario's requests to the nodes that the steps name, and follows no redirections. It keeps one
+// connection to each node, so that READONLY, ASKING and MULTI stay in effect.
 type client struct {
-	w     *World
-	conns map[*member]*wire.Conn
-	ahead waiting // for the reply to a request that was sent without waiting
+	w       *World
+	conns   map[*member]*wire.Conn
+	pending pendingReply // the request that was sent without waiting
 }
 
-// client returns the client with a name, and makes it if needed.
+// client returns the client with a name, and creates it on first use.
 func (w *World) client(name string) *client {
 	if w.clients[name] == nil {
 		w.clients[name] = &client{w: w, conns: map[*member]*wire.Conn{}}
@@ -33,7 +33,7 @@ func (c *client) conn(ctx context.Context, m *member) (*wire.Conn, error) {
 	if conn := c.conns[m]; conn != nil {
 		return conn, nil
 	}
-	conn, err := wire.Dial(access.With(ctx, m.way), m.Addr())
+	conn, err := wire.Dial(access.With(ctx, m.access), m.Addr())
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (c *client) do(m *member, args ...string) (wireValue, error) {
 	defer cancel()
 	conn, err := c.conn(ctx, m)
 	if err != nil {
-		return wireValue{}, c.w.silence(m, err)
+		return wireValue{}, c.w.noAnswer(m, err)
 	}
 	value, err := conn.Do(ctx, m.adaptRequest(args)...)
 	if err == nil {
@@ -56,11 +56,11 @@ func (c *client) do(m *member, args ...string) (wireValue, error) {
 	}
 	if err != nil {
 		c.drop(m)
-		return wireValue{}, c.w.silence(m, err)
+		return wireValue{}, c.w.noAnswer(m, err)
 	}
 	c.w.last = reply{m, args, value}
 	if c.w.cluster != nil && c.w.cluster.shape.Nodes() == 1 && len(args) > 1 {
-		m.touched = append(m.touched, args)
+		m.keyRequests = append(m.keyRequests, args)
 	}
 	return value, nil
 }
@@ -71,7 +71,7 @@ func (c *client) pipeline(m *member, commands ...[]string) ([]wireValue, error) 
 	defer cancel()
 	conn, err := c.conn(ctx, m)
 	if err != nil {
-		return nil, c.w.silence(m, err)
+		return nil, c.w.noAnswer(m, err)
 	}
 	sent := slices.Clone(commands)
 	for i, args := range commands {
@@ -81,7 +81,7 @@ func (c *client) pipeline(m *member, commands ...[]string) ([]wireValue, error) 
 	if err != nil {
 		c.drop(m)
 	}
-	return values, c.w.silence(m, err)
+	return values, c.w.noAnswer(m, err)
 }
 
 // drop closes the connection to a node.

@@ -21,13 +21,14 @@ type follower struct {
 	stream []byte // what has arrived after the answer to PSYNC
 }
 
-// openLink sends requests on a new connection. The last one makes it the link of a replica, and its answer is not read.
+// openLink sends requests on a new connection. The last one, SYNC or PSYNC, makes it a replication link, and its reply
+// stays unread.
 func (w *World) openLink(m *member, requests ...[]string) (*follower, error) {
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	conn, err := wire.Dial(ctx, m.Addr())
 	if err != nil {
-		return nil, w.silence(m, err)
+		return nil, w.noAnswer(m, err)
 	}
 	conn.Trace(func(e wire.Exchange) { w.trace.add(m.name, e) })
 	f := &follower{of: m, conn: conn}
@@ -39,17 +40,17 @@ func (w *World) openLink(m *member, requests ...[]string) (*follower, error) {
 		}
 		if err != nil {
 			conn.Close()
-			return nil, w.silence(m, err)
+			return nil, w.noAnswer(m, err)
 		}
 	}
 	if err := conn.Send(requests[last]...); err != nil {
 		conn.Close()
-		return nil, w.silence(m, err)
+		return nil, w.noAnswer(m, err)
 	}
 	return f, nil
 }
 
-// refused returns the failure for an error in answer to a request of a replica.
+// refused returns the failure for an error reply in the replication handshake.
 func (f *follower) refused(request []string, reply wireValue) error {
 	return &failure{Node: f.of.name, Want: []string{"no error in answer to " + request[0]}, Got: reply.String(),
 		Absent: missingCommandIn(request, reply)}
@@ -67,7 +68,7 @@ func (f *follower) read(ctx context.Context, enough func() bool) error {
 	return nil
 }
 
-// line takes the next line from the stream that is not empty. Empty lines come while a primary prepares a snapshot.
+// line returns the next non-empty line of the stream. A primary sends empty lines while it prepares a snapshot.
 func (f *follower) line(ctx context.Context) (string, error) {
 	for {
 		if err := f.read(ctx, func() bool { return bytes.IndexByte(f.stream, '\n') >= 0 }); err != nil {
@@ -81,8 +82,8 @@ func (f *follower) line(ctx context.Context) (string, error) {
 	}
 }
 
-// look reads what arrives in a short time, and reports whether the link is still open.
-func (f *follower) look(ctx context.Context) (open bool) {
+// poll reads for one pollInterval, and reports whether the link is still open.
+func (f *follower) poll(ctx context.Context) (open bool) {
 	ctx, cancel := context.WithTimeout(ctx, pollInterval)
 	defer cancel()
 	return !isReset(f.read(ctx, func() bool { return false }))
@@ -96,7 +97,7 @@ func (f *follower) writes() ([]string, error) {
 	}), err
 }
 
-// psync asks for the stream from an offset on, after any REPLCONF, and returns the answer.
+// psync sends an optional REPLCONF and PSYNC with an offset, and returns the reply.
 func (w *World) psync(m *member, id string, next int64, announced ...string) (*follower, string, error) {
 	requests := [][]string{{"PSYNC", id, strconv.FormatInt(next, 10)}}
 	if len(announced) > 0 {
@@ -107,7 +108,7 @@ func (w *World) psync(m *member, id string, next int64, announced ...string) (*f
 		return nil, "", err
 	}
 	f.id, f.first = id, next
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	answer, err := f.line(ctx)
 	if text, isError := strings.CutPrefix(answer, "-"); isError {
@@ -115,20 +116,20 @@ func (w *World) psync(m *member, id string, next int64, announced ...string) (*f
 	}
 	if err != nil {
 		f.conn.Close()
-		return nil, "", w.silence(m, err)
+		return nil, "", w.noAnswer(m, err)
 	}
 	return f, answer, nil
 }
 
-// snapshot is what a client gets that asks a node for its data, as replicas and backup programs do.
+// snapshot is the RDB transfer that follows SYNC or PSYNC.
 type snapshot struct {
 	announced bool // +FULLRESYNC came first
-	marked    bool // it stands between two marks; otherwise its length came first
+	marked    bool // it is enclosed in EOF marks; otherwise its length came first
 	file      []byte
 	ended     bool // the node has closed the connection after it
 }
 
-// snapshot takes a whole snapshot from the stream and, if told to, waits for the end of the connection.
+// snapshot reads a whole snapshot from the stream. With awaitEnd it also waits until the connection is closed.
 func (f *follower) snapshot(ctx context.Context, awaitEnd bool) (s snapshot, err error) {
 	head := ""
 	for !strings.HasPrefix(head, "$") {

@@ -15,8 +15,8 @@ import (
 // Limits of a history; later commands are not checked. The memory for the check grows with the square of the commands
 // on one key.
 const (
-	historyLimit = 20_000 // commands of all clients
-	historyOfKey = 500    // times the number of keys
+	historyLimit  = 20_000 // commands of all clients
+	historyPerKey = 500    // times the number of keys
 )
 
 // historyCheckLimit bounds the check; a history that takes longer counts as linearizable.
@@ -30,8 +30,8 @@ type history struct {
 	ended atomic.Int64 // when the limit was reached; 0: not yet
 }
 
-// touch is a read or write of one key.
-type touch struct {
+// keyOp is a read or write of one key.
+type keyOp struct {
 	key   int
 	write bool
 	value int64
@@ -39,14 +39,14 @@ type touch struct {
 
 // begin starts a history of some keys.
 func (h *history) begin(keys int) {
-	h.began, h.limit = time.Now(), int64(min(historyLimit, historyOfKey*keys))
+	h.began, h.limit = time.Now(), int64(min(historyLimit, historyPerKey*keys))
 }
 
 // now returns the nanoseconds since the history began.
 func (h *history) now() int64 { return int64(time.Since(h.began)) }
 
 // add appends a command to a client's part.
-func (h *history) add(part []porcupine.Operation, client int, a touch, called int64, got int64) []porcupine.Operation {
+func (h *history) add(part []porcupine.Operation, client int, a keyOp, called int64, got int64) []porcupine.Operation {
 	if end := h.ended.Load(); end != 0 && called >= end {
 		return part
 	}
@@ -58,7 +58,7 @@ func (h *history) add(part []porcupine.Operation, client int, a touch, called in
 }
 
 // addUnknown appends a write without a reply, which may take effect at any time or never.
-func (h *history) addUnknown(part []porcupine.Operation, client int, a touch, called int64) []porcupine.Operation {
+func (h *history) addUnknown(part []porcupine.Operation, client int, a keyOp, called int64) []porcupine.Operation {
 	if end := h.ended.Load(); end != 0 && called >= end {
 		return part
 	}
@@ -71,7 +71,7 @@ var register = porcupine.Model{
 	Partition: func(all []porcupine.Operation) [][]porcupine.Operation {
 		byKey := map[int][]porcupine.Operation{}
 		for _, op := range all {
-			key := op.Input.(touch).key
+			key := op.Input.(keyOp).key
 			byKey[key] = append(byKey[key], op)
 		}
 		var parts [][]porcupine.Operation
@@ -82,13 +82,13 @@ var register = porcupine.Model{
 	},
 	Init: func() any { return int64(0) },
 	Step: func(state, input, output any) (bool, any) {
-		if a := input.(touch); a.write {
+		if a := input.(keyOp); a.write {
 			return true, a.value
 		}
 		return output == state, state
 	},
 	DescribeOperation: func(input, output any) string {
-		a := input.(touch)
+		a := input.(keyOp)
 		if a.write {
 			return fmt.Sprintf("SET %d %d", a.key, a.value)
 		}
@@ -103,7 +103,7 @@ func (h *history) isLinearizable(parts ...[]porcupine.Operation) bool {
 	for _, part := range parts {
 		for _, op := range part {
 			// Later reads may have seen a write that was not recorded.
-			if end == 0 || op.Return <= end || op.Input.(touch).write {
+			if end == 0 || op.Return <= end || op.Input.(keyOp).write {
 				all = append(all, op)
 			}
 		}

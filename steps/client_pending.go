@@ -7,17 +7,17 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// waiting is a connection that waits for a reply.
-type waiting struct {
-	on    *member
-	conn  *wire.Conn
-	spare *wire.Conn // for the next client that blocks on this node, or nil
-	asked []string   // the request, or nil if it was sent as bytes
-	got   *wireValue
-	err   error // why the connection ended
+// pendingReply is a connection whose reply is read by a later step.
+type pendingReply struct {
+	on      *member
+	conn    *wire.Conn
+	spare   *wire.Conn // for the next client that blocks on this node, or nil
+	request []string   // the request, or nil if it was sent as bytes
+	got     *wireValue
+	err     error // why the connection ended
 }
 
-func (x *waiting) close() {
+func (x *pendingReply) close() {
 	for _, conn := range []*wire.Conn{x.conn, x.spare} {
 		if conn != nil {
 			conn.Close()
@@ -25,8 +25,8 @@ func (x *waiting) close() {
 	}
 }
 
-// look reads the reply, if it arrives in time.
-func (x *waiting) look(ctx context.Context, limit time.Duration) {
+// receive reads the reply, if it arrives in time.
+func (x *pendingReply) receive(ctx context.Context, limit time.Duration) {
 	if x.got != nil || x.err != nil {
 		return
 	}
@@ -41,30 +41,30 @@ func (x *waiting) look(ctx context.Context, limit time.Duration) {
 	}
 }
 
-func (x *waiting) absence() string {
+func (x *pendingReply) whyNoReply() string {
 	if x.err != nil {
 		return "no answer: " + x.err.Error()
 	}
 	return "no answer"
 }
 
-// waitingClient is a blocked client. Features use its name, and <name.client> for its client id.
-type waitingClient struct {
-	waiting
+// namedClient is a client that features refer to by name, and by <name.client> for its client id.
+type namedClient struct {
+	pendingReply
 	name string
 	id   string
 }
 
-// said describes the reply to a client, or that there is none.
-func (x *waitingClient) said() string {
+// describe describes the reply to a client, or that there is none.
+func (x *namedClient) describe() string {
 	if x.got != nil {
 		return x.got.String()
 	}
-	return x.absence()
+	return x.whyNoReply()
 }
 
-func (w *World) waiter(name string) *waitingClient {
-	for _, x := range w.waiters {
+func (w *World) findNamedClient(name string) *namedClient {
+	for _, x := range w.namedClients {
 		if x.name == name {
 			return x
 		}

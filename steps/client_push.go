@@ -2,14 +2,14 @@ package steps
 
 import "github.com/clusterspec/clusterspec/compose/wire"
 
-// listener is a RESP3 connection that receives pushes.
-type listener struct {
+// pushListener is a RESP3 connection that receives pushes.
+type pushListener struct {
 	w    *World
 	conn *wire.Conn
 }
 
 // start sends the requests on a new connection, unless there is one.
-func (l *listener) start(m *member, requests ...[]string) error {
+func (l *pushListener) start(m *member, requests ...[]string) error {
 	if l.conn != nil {
 		return nil
 	}
@@ -27,17 +27,17 @@ func (l *listener) start(m *member, requests ...[]string) error {
 	return nil
 }
 
-// pushes returns what the node has sent until now.
-func (l *listener) pushes(m *member) (all []wireValue, err error) {
-	ctx, cancel := l.w.limited()
+// pushes returns the pushes that the node has sent so far.
+func (l *pushListener) pushes(m *member) (all []wireValue, err error) {
+	ctx, cancel := l.w.commandContext()
 	defer cancel()
 	if err := l.conn.Send("PING"); err != nil {
-		return nil, l.w.silence(m, err)
+		return nil, l.w.noAnswer(m, err)
 	}
 	for {
 		value, err := l.conn.Receive(ctx)
 		if err != nil {
-			return nil, l.w.silence(m, err)
+			return nil, l.w.noAnswer(m, err)
 		}
 		if value.Kind != wire.Push {
 			return all, nil

@@ -21,7 +21,7 @@ type traffic struct {
 	running sync.WaitGroup
 	keys    []string
 	acked   []atomic.Int64 // the last acknowledged number of each key
-	begun   []atomic.Int64 // when that write was sent, in the time of the history
+	sentAt  []atomic.Int64 // when that write was sent, in the time of the history
 	history history
 	clients []*worker
 }
@@ -42,8 +42,8 @@ func (p retryPolicy) allows(err error) bool {
 	return p == retryAlways || p == retryUnserved && strings.Contains(err.Error(), "Hash slot not served")
 }
 
-// storer writes and reads keys in the whole cluster.
-type storer interface {
+// keyValueClient writes and reads keys on any node of the cluster.
+type keyValueClient interface {
 	set(key, value string) error
 	get(key string) (string, error)
 	close()
@@ -52,7 +52,7 @@ type storer interface {
 // worker runs one client.
 type worker struct {
 	t       *traffic
-	client  storer
+	client  keyValueClient
 	number  int
 	stale   string // describes the first stale read
 	err     error
@@ -61,15 +61,15 @@ type worker struct {
 	history []porcupine.Operation
 }
 
-// batchStorer writes several keys in one pipeline. Such a client writes all of its keys each time, and reads none.
-type batchStorer interface {
+// batchWriter writes several keys in one pipeline. Such a client writes all of its keys each time, and reads none.
+type batchWriter interface {
 	setAll(keys []string, value string) error
 }
 
 // startTraffic starts the clients. cancel aborts their commands.
-func startTraffic(cancel context.CancelFunc, keys []string, clients []storer, p retryPolicy) *traffic {
+func startTraffic(cancel context.CancelFunc, keys []string, clients []keyValueClient, p retryPolicy) *traffic {
 	t := &traffic{cancel: cancel, keys: keys, retries: p, acked: make([]atomic.Int64, len(keys)),
-		begun: make([]atomic.Int64, len(keys))}
+		sentAt: make([]atomic.Int64, len(keys))}
 	t.history.begin(len(keys))
 	for i, c := range clients {
 		t.clients = append(t.clients, &worker{t: t, client: c, number: i})
@@ -119,7 +119,7 @@ func (w *worker) run() {
 
 // turn writes one of its own keys and reads any key.
 func (w *worker) turn(n int64) error {
-	if c, batches := w.client.(batchStorer); batches {
+	if c, batches := w.client.(batchWriter); batches {
 		return w.writeAll(c, n)
 	}
 	own := (w.number + int(n)*len(w.t.clients)) % len(w.t.keys)
@@ -132,7 +132,7 @@ func (w *worker) turn(n int64) error {
 
 // backOff waits before the next try, and opens new connections if the client can.
 func (w *worker) backOff() {
-	if c, can := w.client.(interface{ forget() }); can {
+	if c, ok := w.client.(interface{ forget() }); ok {
 		c.forget()
 	}
 	time.Sleep(pollInterval)
@@ -140,11 +140,11 @@ func (w *worker) backOff() {
 
 func (w *worker) write(i int, n int64) error {
 	called := w.t.history.now()
-	return w.note(i, n, called, w.client.set(w.t.keys[i], strconv.FormatInt(n, 10)))
+	return w.recordWrite(i, n, called, w.client.set(w.t.keys[i], strconv.FormatInt(n, 10)))
 }
 
 // writeAll writes all of its own keys in one pipeline.
-func (w *worker) writeAll(client batchStorer, n int64) error {
+func (w *worker) writeAll(client batchWriter, n int64) error {
 	var keys []string
 	for i := w.number; i < len(w.t.keys); i += len(w.t.clients) {
 		keys = append(keys, w.t.keys[i])
@@ -152,14 +152,14 @@ func (w *worker) writeAll(client batchStorer, n int64) error {
 	called := w.t.history.now()
 	err := client.setAll(keys, strconv.FormatInt(n, 10))
 	for i := w.number; i < len(w.t.keys); i += len(w.t.clients) {
-		_ = w.note(i, n, called, err)
+		_ = w.recordWrite(i, n, called, err)
 	}
 	return err
 }
 
-// note records a write that has ended, and returns its error.
-func (w *worker) note(i int, n, called int64, err error) error {
-	a := touch{key: i, write: true, value: n}
+// recordWrite records a write that has ended, and returns its error.
+func (w *worker) recordWrite(i int, n, called int64, err error) error {
+	a := keyOp{key: i, write: true, value: n}
 	if err != nil {
 		w.history = w.t.history.addUnknown(w.history, w.number, a, called)
 		return err
@@ -167,7 +167,7 @@ func (w *worker) note(i int, n, called int64, err error) error {
 	w.history = w.t.history.add(w.history, w.number, a, called, n)
 	w.longest = max(w.longest, time.Duration(w.t.history.now()-called))
 	w.t.acked[i].Store(n)
-	w.t.begun[i].Store(called)
+	w.t.sentAt[i].Store(called)
 	w.writes++
 	return nil
 }
@@ -180,7 +180,7 @@ func (w *worker) read(i int) error {
 		return err
 	}
 	got, _ := strconv.ParseInt(text, 10, 64)
-	w.history = w.t.history.add(w.history, w.number, touch{key: i}, called, got)
+	w.history = w.t.history.add(w.history, w.number, keyOp{key: i}, called, got)
 	if got < least && w.stale == "" {
 		w.stale = fmt.Sprintf("GET %s gave %q after %d had been acknowledged", w.t.keys[i], text, least)
 	}

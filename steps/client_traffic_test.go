@@ -24,7 +24,7 @@ func (h *unservedOnce) close()                     {}
 
 func TestRetryPolicy(t *testing.T) {
 	for patience, want := range map[retryPolicy]bool{retryNever: false, retryUnserved: true, retryAlways: true} {
-		traffic := startTraffic(func() {}, []string{"hello"}, []storer{&unservedOnce{}}, patience)
+		traffic := startTraffic(func() {}, []string{"hello"}, []keyValueClient{&unservedOnce{}}, patience)
 		time.Sleep(4 * pollInterval)
 		traffic.end()
 		if c := traffic.clients[0]; (c.writes > 0) != want || (c.err == nil) != want {
@@ -52,7 +52,7 @@ func (c *notifying) set(key, value string) error {
 
 func TestRetryBeforeStop(t *testing.T) {
 	client := &notifying{happened: make(chan struct{})}
-	traffic := startTraffic(func() {}, []string{"hello"}, []storer{client}, retryUnserved)
+	traffic := startTraffic(func() {}, []string{"hello"}, []keyValueClient{client}, retryUnserved)
 	<-client.happened
 	traffic.end()
 	if c := traffic.clients[0]; c.writes == 0 || c.err != nil {

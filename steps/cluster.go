@@ -17,17 +17,17 @@ type cluster struct {
 	target.Cluster
 	shape   catalogue.Shape
 	members []*member
-	guest   *guest        // set if others use the cluster too
-	faults  *faults.Proxy // the proxy for all links, or nil
-	// epochless is set if the server cannot assign config epochs.
-	epochless bool
-	// keysOnly is set if the nodes were given their topology and do not show it in CLUSTER NODES as Redis would. They
-	// are judged by which keys they serve.
-	keysOnly bool
-	formed   string            // the configuration when the cluster had formed
-	puppets  map[string]string // names of the scenario's puppets by id
-	kit      *secure.Kit       // certificates and password; nil: the suite did not secure it
-	ownKit   *secure.Kit       // the same, if only this cluster uses them
+	shared  *sharedCluster // set if others use the cluster too
+	faults  *faults.Proxy  // the proxy for all links, or nil
+	// noEpochs is set if the server cannot assign config epochs.
+	noEpochs bool
+	// keysOnly is set for a static cluster that does not show its topology in CLUSTER NODES as Redis would. Only the
+	// keys that its nodes serve are checked.
+	keysOnly     bool
+	formedConfig string            // the configuration when the cluster had formed
+	puppets      map[string]string // names of the scenario's puppets by id
+	kit          *secure.Kit       // certificates and password; nil: the harness did not secure it
+	ownKit       *secure.Kit       // the same, if only this cluster uses them
 }
 
 // newCluster names the nodes of a cluster and reads their ids.
@@ -41,7 +41,7 @@ func newCluster(ctx context.Context, started target.Cluster, s catalogue.Shape) 
 		return nil, &unsupported{fmt.Sprintf("the cluster has %d nodes, the scenario needs %d", len(nodes), s.Nodes())}
 	}
 	for i, name := range s.Names() {
-		m := &member{Node: nodes[i], name: name, way: access.Of(ctx), kit: c.kit}
+		m := &member{Node: nodes[i], name: name, access: access.Of(ctx), kit: c.kit}
 		wrong := (*failure)(nil)
 		// a single node needs no id; a scenario checks it
 		if err := m.identify(ctx); err != nil && (s.Nodes() > 1 || !errors.As(err, &wrong)) {
@@ -69,8 +69,8 @@ func (c *cluster) nameOf(id string) string {
 			return m.name
 		}
 	}
-	if guest := c.puppets[id]; guest != "" {
-		return guest
+	if name := c.puppets[id]; name != "" {
+		return name
 	}
 	return id
 }
@@ -89,7 +89,7 @@ func (c *cluster) running() []*member {
 // close closes all connections and stops the cluster.
 func (c *cluster) close() error {
 	for _, m := range c.members {
-		m.hangUp()
+		m.disconnect()
 	}
 	return errors.Join(c.Cluster.Close(), c.ownKit.Close())
 }

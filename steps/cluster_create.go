@@ -47,8 +47,8 @@ func (p *pool) ownKit(s catalogue.Shape) (*secure.Kit, error) {
 	return secure.NewKit(all)
 }
 
-// startable returns the target with the security that ctx asks for.
-func (p *pool) startable(ctx context.Context) target.Target {
+// securedTarget wraps the target with the TLS and password settings in ctx.
+func (p *pool) securedTarget(ctx context.Context) target.Target {
 	if kit := secure.In(ctx); kit != nil {
 		return kit.Target(secure.Bare(p.target))
 	}
@@ -62,16 +62,16 @@ func (p *pool) start(ctx context.Context, s catalogue.Shape) (target.Cluster, er
 		Neighbours: s.Neighbours, OwnDisks: s.OwnDisks, BusElsewhere: s.BusElsewhere,
 	}
 	if s.AppendOnly {
-		topology.Options = joined(topology.Options, appendOnly)
+		topology.Options = mergeOptions(topology.Options, appendOnly)
 	}
 	if !s.Proxied {
-		return startNodes(ctx, p.startable(ctx), topology)
+		return startNodes(ctx, p.securedTarget(ctx), topology)
 	}
 	proxy := faults.Secured(secure.In(ctx).Peer())
 	topology.Names, topology.Front = s.Names(), proxy
-	started, err := startNodes(ctx, p.startable(ctx), topology)
+	started, err := startNodes(ctx, p.securedTarget(ctx), topology)
 	if err == nil {
-		err = announcesProxy(ctx, started)
+		err = checkAnnouncesProxy(ctx, started)
 	}
 	if err != nil {
 		return nil, errors.Join(err, proxy.Close())
@@ -91,9 +91,9 @@ func (p *proxied) Close() error { return errors.Join(p.Cluster.Close(), p.proxy.
 // Given implements target.Given.
 func (p *proxied) Given() bool { return target.IsGiven(p.Cluster) }
 
-// announcesProxy checks that the nodes announce the proxy's ports. Servers without the cluster-announce options would
-// bypass the proxy. It closes the cluster if they do not.
-func announcesProxy(ctx context.Context, started target.Cluster) error {
+// checkAnnouncesProxy checks that the nodes announce the proxy's ports. Servers without the cluster-announce options
+// would bypass the proxy. It closes the cluster if they do not.
+func checkAnnouncesProxy(ctx context.Context, started target.Cluster) error {
 	for _, n := range started.Nodes() {
 		reply, err := target.Ask(ctx, n.Addr(), "CLUSTER", "NODES")
 		if err != nil {
@@ -103,16 +103,16 @@ func announcesProxy(ctx context.Context, started target.Cluster) error {
 		_, port, _ := net.SplitHostPort(n.Addr())
 		if err != nil || len(lines) != 1 || itoa(lines[0].Port) != port || lines[0].BusPort != n.BusPort() {
 			reason := fmt.Sprintf(
-				"it was told to announce the ports %s and %d and says %q: without that no proxy can be in the path "+
-					"of its links", port, n.BusPort(), reply.Text)
+				"the proxy needs the node to announce the ports %s and %d, but CLUSTER NODES says %q",
+				port, n.BusPort(), reply.Text)
 			return errors.Join(&target.Unavailable{Reason: reason}, started.Close())
 		}
 	}
 	return nil
 }
 
-// find returns the nodes of a running cluster. It looks for them once, since after a reset they no longer know each
-// other.
+// find returns the nodes of a running cluster. It discovers them only once, since after a reset they no longer know
+// each other.
 func (p *pool) find(ctx context.Context, _ catalogue.Shape) (target.Cluster, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -155,7 +155,7 @@ func (p *pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 		return c, err
 	}
 	if s.Strangers == 1 {
-		c.formed = c.ownConfig(ctx)
+		c.formedConfig = c.singleNodeConfig(ctx)
 		return c, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.formLimit)
@@ -163,7 +163,7 @@ func (p *pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 	if err := c.form(ctx); isMissingCommand(err) {
 		return nil, err
 	} else if err != nil {
-		return nil, &formError{err, c.logTails(), forming.unformed(c)}
+		return nil, &formError{err, c.logTails(), forming.failedForming(c)}
 	}
 	return c, nil
 }

@@ -14,10 +14,10 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// This file handles clusters that the suite did not start. They are used as they are or, with --destructive, reset and
-// formed anew.
+// This file handles clusters that the harness did not start. They are used as they are or, with --destructive, reset
+// and formed again.
 
-// otherShape is the reason for scenarios that need other nodes than the cluster has.
+// otherShape is the reason for scenarios whose shape does not match the cluster.
 var otherShape = reports.Lack{Of: reports.LackShape}
 
 // adopt names the nodes of a formed cluster A, B, C in the order of their slots, replicas after their primaries. It
@@ -26,7 +26,7 @@ func adopt(ctx context.Context, started target.Cluster, s catalogue.Shape) (*clu
 	c := &cluster{Cluster: started, shape: s}
 	byID := map[string]*member{}
 	for _, n := range started.Nodes() {
-		m := &member{Node: n, name: n.Name(), way: access.Of(ctx)}
+		m := &member{Node: n, name: n.Name(), access: access.Of(ctx)}
 		if err := m.identify(ctx); err != nil {
 			return nil, err
 		}
@@ -54,11 +54,11 @@ func adopt(ctx context.Context, started target.Cluster, s catalogue.Shape) (*clu
 		if down := len(v.lines) - len(byID); down > 0 {
 			has += fmt.Sprintf(" and %d that cannot be used", down)
 		}
-		return nil, &lacking{otherShape,
+		return nil, &lackError{otherShape,
 			&unsupported{fmt.Sprintf("the cluster has %s, the scenario begins with %d", has, s.Nodes())}}
 	}
 	if err := c.isHealthy(ctx); err != nil {
-		return nil, &lacking{otherShape,
+		return nil, &lackError{otherShape,
 			&unsupported{"the scenario needs another cluster: " + err.Error()}}
 	}
 	return c, nil
@@ -91,13 +91,13 @@ func inOrder(lines []wire.NodeLine, s catalogue.Shape) []wire.NodeLine {
 	return append(ordered, spares...)
 }
 
-// reset turns a cluster into nodes that know only themselves. FLUSHALL comes first everywhere, because a primary with
-// keys refuses CLUSTER RESET.
+// reset turns a cluster into unconnected nodes. It sends FLUSHALL to all of them first, because a primary with keys
+// refuses CLUSTER RESET.
 func reset(ctx context.Context, started target.Cluster, nodeTimeout time.Duration) error {
 	for _, hard := range []bool{false, true} {
 		for _, n := range started.Nodes() {
-			m := &member{Node: n, name: n.Name(), way: access.Of(ctx)}
-			defer m.hangUp()
+			m := &member{Node: n, name: n.Name(), access: access.Of(ctx)}
+			defer m.disconnect()
 			if _, err := m.ask(ctx, "CONFIG", "SET", target.NodeTimeoutOption,
 				strconv.FormatInt(nodeTimeout.Milliseconds(), 10)); err != nil {
 				return err
@@ -108,7 +108,7 @@ func reset(ctx context.Context, started target.Cluster, nodeTimeout time.Duratio
 			if !hard {
 				continue
 			}
-			if err := m.demand(ctx, "CLUSTER", "RESET", "HARD"); err != nil {
+			if err := m.expectOK(ctx, "CLUSTER", "RESET", "HARD"); err != nil {
 				return err
 			}
 		}

@@ -29,10 +29,10 @@ func (o *Options) timeToForm(nodeTimeout time.Duration) time.Duration {
 // form makes one healthy cluster from nodes that know only themselves.
 func (c *cluster) form(ctx context.Context) error {
 	if target.IsGiven(c.Cluster) {
-		return c.awaitGiven(ctx)
+		return c.awaitStatic(ctx)
 	}
 	if c.shape.Alone {
-		return c.serveAlone(ctx)
+		return c.formSingleNode(ctx)
 	}
 	for _, step := range []func(context.Context) error{c.setEpochs, c.assignSlots, c.meet, c.replicate} {
 		if err := step(ctx); err != nil {
@@ -49,7 +49,7 @@ func (c *cluster) form(ctx context.Context) error {
 // are.
 func (c *cluster) disableSyncDelay(ctx context.Context) error {
 	for _, m := range c.members {
-		if _, err := m.askWithin(ctx, demandLimit, "CONFIG", "SET", "repl-diskless-sync-delay", "0"); err != nil {
+		if _, err := m.askWithin(ctx, setupLimit, "CONFIG", "SET", "repl-diskless-sync-delay", "0"); err != nil {
 			return err
 		}
 	}
@@ -60,9 +60,9 @@ func (c *cluster) disableSyncDelay(ctx context.Context) error {
 // server without the command resolves them itself, or has no epochs.
 func (c *cluster) setEpochs(ctx context.Context) error {
 	for i, m := range c.members {
-		err := m.demand(ctx, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1))
+		err := m.expectOK(ctx, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1))
 		if isMissingCommand(err) {
-			c.epochless = true
+			c.noEpochs = true
 			return nil
 		}
 		if err != nil {
@@ -75,7 +75,8 @@ func (c *cluster) setEpochs(ctx context.Context) error {
 func (c *cluster) assignSlots(ctx context.Context) error {
 	for i, m := range c.members[:c.shape.Primaries] {
 		own := c.shape.Slots(i)
-		if err := m.demand(ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(own.From, own.To)...)...); err != nil {
+		request := append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(own.From, own.To)...)
+		if err := m.expectOK(ctx, request...); err != nil {
 			return err
 		}
 	}
@@ -86,14 +87,14 @@ func (c *cluster) assignSlots(ctx context.Context) error {
 // handshake can time out, and nodes do not retry it.
 const meetRetry = 5 * time.Second
 
-// meet introduces every node to every other. Gossip would do the same, but slower.
+// meet introduces every node to every other, which is faster than gossip.
 func (c *cluster) meet(ctx context.Context) error {
 	for {
 		if err := c.introduce(ctx); err != nil {
 			return err
 		}
-		patience, cancel := context.WithTimeout(ctx, meetRetry)
-		err := c.await(patience, func(ctx context.Context) error { return c.eachView(ctx, (*view).problem) })
+		bounded, cancel := context.WithTimeout(ctx, meetRetry)
+		err := c.await(bounded, func(ctx context.Context) error { return c.eachView(ctx, (*view).problem) })
 		cancel()
 		if err == nil || ctx.Err() != nil {
 			return err
@@ -117,9 +118,9 @@ func (c *cluster) introduce(ctx context.Context) error {
 			var err error
 			switch {
 			case views[i].state(b.name) == "unknown":
-				err = a.demand(ctx, b.meetArgs()...)
+				err = a.expectOK(ctx, b.meetArgs()...)
 			case views[j].state(a.name) == "unknown":
-				err = b.demand(ctx, a.meetArgs()...)
+				err = b.expectOK(ctx, a.meetArgs()...)
 			}
 			if err != nil {
 				return err
@@ -132,7 +133,7 @@ func (c *cluster) introduce(ctx context.Context) error {
 func (c *cluster) replicate(ctx context.Context) error {
 	for _, m := range c.members {
 		if primary := c.member(c.shape.PrimaryOf(m.name)); primary != nil {
-			if err := m.demand(ctx, "CLUSTER", "REPLICATE", primary.id); err != nil {
+			if err := m.expectOK(ctx, "CLUSTER", "REPLICATE", primary.id); err != nil {
 				return err
 			}
 		}
@@ -144,14 +145,13 @@ func (c *cluster) replicate(ctx context.Context) error {
 func (c *cluster) settle(ctx context.Context) error {
 	return c.await(ctx, func(ctx context.Context) (err error) {
 		if err = c.isHealthy(ctx); err == nil {
-			c.formed, err = c.agreedConfig(ctx)
+			c.formedConfig, err = c.agreedConfig(ctx)
 		}
 		return err
 	})
 }
 
-// shardsLimit is how long replicas may appear in other shards than their primaries before the cluster is used
-// anyway.
+// shardsLimit is how long to wait for replicas to appear in the shards of their primaries.
 const shardsLimit = 5 * time.Second
 
 // awaitShards waits until every node shows each replica in the shard of its primary. Redis since 7.2 and Valkey need a
@@ -161,9 +161,9 @@ func (c *cluster) awaitShards(ctx context.Context) error {
 	if c.shape.Replicas == 0 {
 		return nil
 	}
-	patience, cancel := context.WithTimeout(ctx, shardsLimit)
+	bounded, cancel := context.WithTimeout(ctx, shardsLimit)
 	defer cancel()
-	_ = c.await(patience, func(ctx context.Context) error {
+	_ = c.await(bounded, func(ctx context.Context) error {
 		for _, m := range c.members {
 			shards, err := m.ask(ctx, "CLUSTER", "SHARDS")
 			if err != nil {
@@ -178,7 +178,7 @@ func (c *cluster) awaitShards(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// await polls until holds returns nil or ctx ends; then it returns the last error.
+// await polls until holds returns nil. If ctx ends first, it returns the last error.
 func (c *cluster) await(ctx context.Context, holds func(context.Context) error) error {
 	for began := time.Now(); ; {
 		err := holds(ctx)

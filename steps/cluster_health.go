@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// isHealthy returns the first problem of the cluster.
+// isHealthy returns an error for the first problem of the cluster.
 func (c *cluster) isHealthy(ctx context.Context) error {
 	if c.shape.Alone || c.keysOnly {
 		return c.servesKeys(ctx)
@@ -55,7 +55,7 @@ func (c *cluster) hasOtherRoles(ctx context.Context, within time.Duration) bool 
 	return c.eachView(ctx, c.shapeProblem) != nil
 }
 
-// isServing returns why a node is not ready.
+// isServing returns an error if the node's cluster state or replication link is down.
 func (m *member) isServing(ctx context.Context) error {
 	info, err := m.info(ctx, "CLUSTER", "INFO")
 	if err != nil {
@@ -78,7 +78,7 @@ func (m *member) isServing(ctx context.Context) error {
 func (c *cluster) agreedConfig(ctx context.Context) (string, error) {
 	agreed := ""
 	if c.shape.Alone {
-		return c.ownConfig(ctx), nil
+		return c.singleNodeConfig(ctx), nil
 	}
 	err := c.eachView(ctx, func(v *view) string {
 		own := v.configuration() + v.epochs()
@@ -97,13 +97,13 @@ func (c *cluster) agreedConfig(ctx context.Context) (string, error) {
 }
 
 // eachView returns the first problem in the view of any node.
-func (c *cluster) eachView(ctx context.Context, trouble func(*view) string) error {
+func (c *cluster) eachView(ctx context.Context, problem func(*view) string) error {
 	for _, m := range c.members {
 		v, err := c.view(ctx, m)
 		if err != nil {
 			return err
 		}
-		if text := trouble(v); text != "" {
+		if text := problem(v); text != "" {
 			return errors.New(text)
 		}
 	}

@@ -17,44 +17,44 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Limits of one request of the suite. A node that does not answer within lookLimit counts as silent, and polling asks
-// it again. Requests that form a cluster are sent once, so they get more time on a busy machine.
+// Time limits of one request of the harness. Polling repeats a request after askLimit. Requests that form a cluster are
+// sent only once, so they get more time on a busy machine.
 const (
-	lookLimit   = 2 * time.Second
-	demandLimit = 15 * time.Second
+	askLimit   = 2 * time.Second
+	setupLimit = 15 * time.Second
 )
 
 // member is a node with its name in the scenario.
 type member struct {
 	target.Node
-	name string
-	id   string
-	way  access.Access // TLS and password for connections of the suite
-	kit  *secure.Kit   // that of the cluster
+	name   string
+	id     string
+	access access.Access // TLS and password for connections of the harness
+	kit    *secure.Kit   // that of the cluster
 
 	plainPort string // port for clients without TLS, if a scenario opened one
 
 	down bool // killed, stopped or paused by the scenario
 
-	wasDown    bool       // at some time in the scenario
-	touched    [][]string // requests with a key, in scenarios with a single node
-	unwritable bool       // the scenario prevents it from writing nodes.conf
-	epochs     epochs
-	shard      string // its shard id, once a step has asked for it
-	excusedLog string // the start of its log, with a failed assertion that the scenario allows
+	wasDown     bool       // at some time in the scenario
+	keyRequests [][]string // requests with a key, in scenarios with a single node
+	unwritable  bool       // the scenario prevents it from writing nodes.conf
+	epochs      epochs
+	shard       string // its shard id, once a step has read it
+	excusedLog  string // the start of its log, with a failed assertion that the scenario allows
 
 	mutex    sync.Mutex // one request at a time
 	listener func(wire.Exchange)
-	observer *wire.Conn // the suite's own connection
+	observer *wire.Conn // the harness's own connection
 }
 
 // identify reads the node's id. Without CLUSTER MYID, the id comes from CLUSTER NODES or stays empty.
 func (m *member) identify(ctx context.Context) error {
-	id, err := m.askWithin(ctx, demandLimit, "CLUSTER", "MYID")
+	id, err := m.askWithin(ctx, setupLimit, "CLUSTER", "MYID")
 	if err != nil || isUnknownCommand(id) {
 		return err
 	}
-	if !idForm.MatchString(id.Text) {
+	if !idPattern.MatchString(id.Text) {
 		return &failure{Node: m.name, Want: []string{"40 lower-case hexadecimal digits in answer to CLUSTER MYID"},
 			Got: id.String()}
 	}
@@ -86,9 +86,9 @@ func (m *member) meetArgs() []string {
 	return args
 }
 
-// ask sends a request of the suite itself.
+// ask sends a request on the harness's own connection.
 func (m *member) ask(ctx context.Context, args ...string) (wire.Value, error) {
-	return m.askWithin(ctx, lookLimit, args...)
+	return m.askWithin(ctx, askLimit, args...)
 }
 
 func (m *member) askWithin(ctx context.Context, limit time.Duration, args ...string) (wire.Value, error) {
@@ -98,20 +98,20 @@ func (m *member) askWithin(ctx context.Context, limit time.Duration, args ...str
 	defer m.mutex.Unlock()
 	wasOpen := m.observer != nil
 	reply, err := m.askOnce(ctx, args)
-	if wasOpen && hungUp(err) && ctx.Err() == nil { // servers may close idle connections; clients reconnect
+	if wasOpen && isClosedByServer(err) && ctx.Err() == nil { // servers may close idle connections; clients reconnect
 		reply, err = m.askOnce(ctx, args)
 	}
 	return reply, err
 }
 
-// hungUp reports whether the server has closed the connection.
-func hungUp(err error) bool {
+// isClosedByServer reports whether the server has closed the connection.
+func isClosedByServer(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
 func (m *member) askOnce(ctx context.Context, args []string) (wire.Value, error) {
 	if m.observer == nil {
-		conn, err := wire.Dial(access.With(wire.Through(ctx, nil), m.way), m.Addr())
+		conn, err := wire.Dial(access.With(wire.Through(ctx, nil), m.access), m.Addr())
 		if err != nil {
 			return wire.Value{}, fmt.Errorf("node %s: %w", m.name, err)
 		}
@@ -146,9 +146,9 @@ func (m *member) askText(ctx context.Context, args ...string) (string, error) {
 	return "", &failure{Node: m.name, Want: []string{"a string in answer to " + commandText(args)}, Got: reply.String()}
 }
 
-// demand sends a command that must answer OK.
-func (m *member) demand(ctx context.Context, args ...string) error {
-	reply, err := m.askWithin(ctx, demandLimit, args...)
+// expectOK sends a command whose reply must be OK.
+func (m *member) expectOK(ctx context.Context, args ...string) error {
+	reply, err := m.askWithin(ctx, setupLimit, args...)
 	if command := missingCommandIn(args, reply); command != "" {
 		return &missingCommand{command, m.name, reply.String()}
 	}
@@ -159,8 +159,8 @@ func (m *member) demand(ctx context.Context, args ...string) error {
 	return err
 }
 
-// hangUp closes the suite's connection to the node.
-func (m *member) hangUp() {
+// disconnect closes the harness's connection to the node.
+func (m *member) disconnect() {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if m.observer != nil {

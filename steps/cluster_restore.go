@@ -10,7 +10,7 @@ import (
 // restore empties the cluster and checks that its configuration is unchanged.
 func (c *cluster) restore(ctx context.Context) error {
 	if c.shape.Nodes() == 1 {
-		return c.restoreAlone(ctx)
+		return c.restoreSingleNode(ctx)
 	}
 	if c.faults != nil {
 		c.faults.Change((*faults.Rules).Heal)
@@ -23,11 +23,11 @@ func (c *cluster) restore(ctx context.Context) error {
 		return err
 	}
 	agreed, err := c.agreedConfig(ctx)
-	if err != nil || agreed != c.formed {
+	if err != nil || agreed != c.formedConfig {
 		return errors.Join(err, errors.New("the configuration has changed"))
 	}
 	for _, m := range c.members[:c.shape.Primaries] {
-		if err := m.demand(ctx, "FLUSHALL"); err != nil {
+		if err := m.expectOK(ctx, "FLUSHALL"); err != nil {
 			return err
 		}
 	}

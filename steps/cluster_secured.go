@@ -28,19 +28,18 @@ func (m *member) adaptRequest(args []string) []string {
 			}
 		}
 	}
-	return m.way.WithLogin(args)
+	return m.access.WithLogin(args)
 }
 
-// hung matches the error of MIGRATE for a target that hangs.
-var hung = regexp.MustCompile(`IOERR error or timeout (reading|writing)`)
+// migrateTimeout matches the error of MIGRATE for a target that hangs.
+var migrateTimeout = regexp.MustCompile(`IOERR error or timeout (reading|writing)`)
 
-// adaptExpectation changes an expected reply to what this node answers. With TLS, connecting takes an answer of the
-// target, so MIGRATE to a hanging node reports that it cannot connect, unless it still has a connection from an earlier
-// MIGRATE.
+// adaptExpectation adapts an expected reply to TLS. The handshake needs a reply of the target, so MIGRATE to a hanging
+// node reports that it cannot connect, unless it has a connection from an earlier MIGRATE.
 func (m *member) adaptExpectation(text string, got wireValue) string {
 	const unconnected = "IOERR error or timeout connecting"
 	if m.kit != nil && m.kit.TLS && got.IsError() && strings.HasPrefix(got.Text, unconnected) {
-		return hung.ReplaceAllString(text, unconnected)
+		return migrateTimeout.ReplaceAllString(text, unconnected)
 	}
 	return text
 }
@@ -69,9 +68,9 @@ func (w *World) acceptPlainText(ctx context.Context, m *member) error {
 	if kit == nil {
 		return nil
 	}
-	m.way = kit.Access()
+	m.access = kit.Access()
 	if kit.Auth {
-		if err := m.demand(ctx, "CONFIG", "SET", "requirepass", ""); err != nil {
+		if err := m.expectOK(ctx, "CONFIG", "SET", "requirepass", ""); err != nil {
 			return err
 		}
 	}
@@ -80,13 +79,13 @@ func (w *World) acceptPlainText(ctx context.Context, m *member) error {
 		if err != nil {
 			return err
 		}
-		if err := m.demand(ctx, "CONFIG", "SET", "port", port); err != nil {
+		if err := m.expectOK(ctx, "CONFIG", "SET", "port", port); err != nil {
 			return err
 		}
-		m.hangUp()
+		m.disconnect()
 		m.Node = nodeAt{m.Node, "127.0.0.1:" + port}
 	}
-	m.way = access.Access{}
+	m.access = access.Access{}
 	return nil
 }
 

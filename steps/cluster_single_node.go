@@ -9,16 +9,16 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// The first scenarios need only a node that serves every slot. Some servers get the slots by ADDSLOTS; others, such as
-// proxies and servers without cluster support, serve all keys from the start.
+// This file handles the cluster of one node that serves every slot. Some servers get the slots by ADDSLOTS; others,
+// such as proxies and servers without cluster support, serve all keys from the start.
 
-// serveAlone assigns all slots to the node, unless it serves them already.
-func (c *cluster) serveAlone(ctx context.Context) error {
+// formSingleNode assigns all slots to the node, unless it serves them already.
+func (c *cluster) formSingleNode(ctx context.Context) error {
 	if c.servesKeys(ctx) == nil {
 		return c.settle(ctx)
 	}
 	m := c.members[0]
-	if err := m.demand(ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(0, wire.Slots-1)...)...); err != nil {
+	if err := m.expectOK(ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(0, wire.Slots-1)...)...); err != nil {
 		return err
 	}
 	return c.settle(ctx)
@@ -41,8 +41,8 @@ func (c *cluster) servesKeys(ctx context.Context) error {
 	return nil
 }
 
-// ownConfig returns the single node's CLUSTER NODES without the times, or "" if it has no such command.
-func (c *cluster) ownConfig(ctx context.Context) string {
+// singleNodeConfig returns the single node's CLUSTER NODES without the times, or "" if it has no such command.
+func (c *cluster) singleNodeConfig(ctx context.Context) string {
 	v, err := c.view(ctx, c.members[0])
 	if err != nil {
 		return ""
@@ -54,26 +54,26 @@ func (c *cluster) ownConfig(ctx context.Context) string {
 	return strings.Join(lines, "\n")
 }
 
-// restoreAlone empties a single node and checks that it is as it was. Nodes are reused if possible, since servers under
-// development are often slow to start.
-func (c *cluster) restoreAlone(ctx context.Context) error {
+// restoreSingleNode empties a single node and checks that its configuration is unchanged. Nodes are reused if possible,
+// since servers under development are often slow to start.
+func (c *cluster) restoreSingleNode(ctx context.Context) error {
 	m := c.members[0]
-	if m.down || c.faults != nil || crashIn(m.logTail()) != "" || c.ownConfig(ctx) != c.formed {
+	if m.down || c.faults != nil || crashIn(m.logTail()) != "" || c.singleNodeConfig(ctx) != c.formedConfig {
 		return errors.New("the node has changed")
 	}
-	if left, err := m.ask(ctx, "DBSIZE"); err == nil && left.Kind == wire.Integer && m.deleteTouched(ctx) == nil &&
+	if left, err := m.ask(ctx, "DBSIZE"); err == nil && left.Kind == wire.Integer && m.deleteUsedKeys(ctx) == nil &&
 		m.isEmpty(ctx) == nil {
-		m.touched, m.wasDown = nil, false // no FLUSHALL: on some servers it takes longer than a scenario
+		m.keyRequests, m.wasDown = nil, false // no FLUSHALL: on some servers it takes longer than a scenario
 		return nil
 	}
-	err := m.demand(ctx, "FLUSHALL")
+	err := m.expectOK(ctx, "FLUSHALL")
 	if isMissingCommand(err) {
-		err = m.deleteTouched(ctx)
+		err = m.deleteUsedKeys(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	m.touched, m.wasDown = nil, false
+	m.keyRequests, m.wasDown = nil, false
 	return m.isEmpty(ctx)
 }
 
@@ -86,10 +86,10 @@ func (m *member) isEmpty(ctx context.Context) error {
 	return err
 }
 
-// deleteTouched deletes the scenario's keys on a server without FLUSHALL. Without DEL, keys may stay if only SET wrote
-// them: SET does not depend on what was there.
-func (m *member) deleteTouched(ctx context.Context) error {
-	for _, request := range m.touched {
+// deleteUsedKeys deletes the scenario's keys on a server without FLUSHALL. If DEL is missing too, keys that only SET
+// wrote may stay, since SET overwrites them.
+func (m *member) deleteUsedKeys(ctx context.Context) error {
+	for _, request := range m.keyRequests {
 		reply, err := m.ask(ctx, "DEL", request[1])
 		if err != nil {
 			return err

@@ -6,8 +6,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// slotMap has a name for each slot, such as that of its owner; "" at first. It stores numbers, because the suite makes
-// thousands of maps, and 16384 strings in each would keep the garbage collector busy.
+// slotMap maps each slot to a name, such as that of its owner. It stores indexes, because 16384 strings in each of
+// thousands of maps would keep the garbage collector busy.
 type slotMap struct {
 	names   []string
 	numbers [wire.Slots]uint16 // index in names, from 1; 0: no name
@@ -32,7 +32,7 @@ func (m *slotMap) of(slot int) string {
 	return ""
 }
 
-// firstWhere returns the first slot for whose names in the two maps a condition holds.
+// firstWhere returns the first slot whose names in the two maps satisfy a condition.
 func (m *slotMap) firstWhere(other *slotMap, holds func(own, others string) bool) (slot int, found bool) {
 	for slot := range wire.Slots {
 		same := slot > 0 && m.numbers[slot] == m.numbers[slot-1] && other.numbers[slot] == other.numbers[slot-1]

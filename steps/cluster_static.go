@@ -5,21 +5,23 @@ import (
 	"time"
 )
 
-// viewsLimit is how long nodes that were given their topology may take to show all of it in CLUSTER NODES. After
-// that they are judged only by which keys they serve.
+// This file handles static clusters: their nodes get the topology when they start, and not by commands.
+
+// viewsLimit is how long the nodes of a static cluster may take to show their topology in CLUSTER NODES. After that,
+// only the keys that they serve are checked.
 const viewsLimit = 2 * time.Second
 
-// awaitGiven waits until a target that was given its topology has formed the cluster by itself.
-func (c *cluster) awaitGiven(ctx context.Context) error {
+// awaitStatic waits until a static cluster serves its slots.
+func (c *cluster) awaitStatic(ctx context.Context) error {
 	if err := c.await(ctx, c.servesKeys); err != nil {
 		return err
 	}
 	if c.shape.Alone {
 		return c.settle(ctx)
 	}
-	patience, cancel := context.WithTimeout(ctx, viewsLimit)
+	bounded, cancel := context.WithTimeout(ctx, viewsLimit)
 	defer cancel()
-	if _, err := c.view(ctx, c.members[0]); err == nil && c.settle(patience) == nil {
+	if _, err := c.view(ctx, c.members[0]); err == nil && c.settle(bounded) == nil {
 		return nil
 	}
 	c.keysOnly = true

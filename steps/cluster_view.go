@@ -198,5 +198,5 @@ func (v *view) lists(id string) bool {
 	return slices.ContainsFunc(v.lines, func(l wire.NodeLine) bool { return l.ID == id })
 }
 
-// knows reports whether the node of the view is connected to another.
-func (v *view) knows(other *view) bool { return v.state(other.of.name) == "connected" }
+// isConnectedTo reports whether this view lists the other's node as connected.
+func (v *view) isConnectedTo(other *view) bool { return v.state(other.of.name) == "connected" }

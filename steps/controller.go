@@ -17,8 +17,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 )
 
-// This file runs controllers for the cluster of a scenario. The suite uses only their HTTP API, so other controllers
-// can be judged too: the variable CLUSTERSPEC_CONTROLLER has their command line, with {cluster}, {listen}, {dir}, {id},
+// This file runs controllers for the cluster of a scenario. The harness uses only their HTTP API, so other controllers
+// can be tested too: the variable CLUSTERSPEC_CONTROLLER has their command line, with {cluster}, {listen}, {dir}, {id},
 // {raft} and {peers} in it.
 
 // controllerVariable is the environment variable with the command line of the controller.
@@ -41,14 +41,14 @@ type controlState struct {
 	status      int
 	answer      []byte
 	operation   string // the id of the last one started
-	begun       []begun
+	started     []startedOperation
 	maxProgress float64 // the greatest progress of the last operation
 	decreased   string  // the response in which its progress was smaller
-	looks       int
+	polls       int
 }
 
-// begun is an operation and the controller that started it.
-type begun struct {
+// startedOperation is an operation and the controller that started it.
+type startedOperation struct {
 	by *controllerProcess
 	id string
 }
@@ -81,7 +81,7 @@ func controllerCommand() []string {
 // controllerMissing says why no controller can be started, or returns "".
 func controllerMissing(context.Context, target.Node) string {
 	if controllerCommand() == nil {
-		return "this program is no controller; name the command line of one in " + controllerVariable
+		return "this program cannot run as a controller; put the command line of one in " + controllerVariable
 	}
 	return ""
 }
@@ -121,7 +121,7 @@ func (s *controlState) startIn(w *World, dir string, count int, folder func(id s
 		err := s.startOnce(w, dir, count, func(id string) string { return filepath.Join(folder(id), itoa(try)) })
 		var ended *endedEarly
 		if err == nil || try == portTries || !errors.As(err, &ended) ||
-			!strings.Contains(ended.said, "address already in use") {
+			!strings.Contains(ended.output, "address already in use") {
 			return err
 		}
 		for _, c := range s.all[before:] {
@@ -131,7 +131,7 @@ func (s *controlState) startIn(w *World, dir string, count int, folder func(id s
 	}
 }
 
-// startOnce is startIn with newly reserved ports.
+// startOnce makes one attempt of startIn, with newly reserved ports.
 func (s *controlState) startOnce(w *World, dir string, count int, folder func(id string) string) error {
 	var peers []string
 	var ports []*target.Port
@@ -185,16 +185,16 @@ func (c *controllerProcess) run() error {
 }
 
 // endedEarly says that a controller ended before it was ready.
-type endedEarly struct{ command, said string }
+type endedEarly struct{ command, output string }
 
 func (e *endedEarly) Error() string {
-	return fmt.Sprintf("the controller %s ended before it was ready: %s", e.command, target.Tail(e.said))
+	return fmt.Sprintf("the controller %s ended before it was ready: %s", e.command, target.Tail(e.output))
 }
 
 // output returns what the process has printed.
 func (c *controllerProcess) output() string {
-	said, _ := os.ReadFile(c.log.Name()) // "" if it cannot be read
-	return string(said)
+	output, _ := os.ReadFile(c.log.Name()) // "" if it cannot be read
+	return string(output)
 }
 
 func (c *controllerProcess) kill() {
@@ -215,7 +215,7 @@ func (s *controlState) awaitReady(w *World) error {
 				break
 			}
 			if time.Now().After(end) {
-				return fmt.Errorf("the controller %s is not ready after %v: %s %v; it said: %s",
+				return fmt.Errorf("the controller %s is not ready after %v: %s %v; its output: %s",
 					strings.Join(c.args, " "), readyLimit, answer, err, target.Tail(c.output()))
 			}
 			select {
@@ -232,7 +232,7 @@ func (s *controlState) awaitReady(w *World) error {
 
 // ask sends a request to one controller.
 func (c *controllerProcess) ask(ctx context.Context, method, path, body string) (int, []byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, demandLimit)
+	ctx, cancel := context.WithTimeout(ctx, setupLimit)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+c.address+path, strings.NewReader(body))
 	if err != nil {
@@ -248,24 +248,23 @@ func (c *controllerProcess) ask(ctx context.Context, method, path, body string) 
 	return response.StatusCode, answer, err
 }
 
-// running returns the last running controller. The last one often does not lead, so requests test the forwarding as
-// well.
+// running returns the last running controller. It is often not the leader, so requests test forwarding too.
 func (s *controlState) running() (*controllerProcess, error) {
 	for i := len(s.all) - 1; i >= 0; i-- {
 		if s.all[i].cmd != nil && !s.all[i].paused {
 			return s.all[i], nil
 		}
 	}
-	return nil, nonsense("no controller runs; begin with one that looks after the cluster")
+	return nil, invalidStep("no controller is running; start one with \"1 controller looks after the cluster\"")
 }
 
-// leader returns the controller that leads its group. It waits for the end of an election.
+// leader returns the leading controller, and waits for an election if necessary.
 func (s *controlState) leader(w *World) (*controllerProcess, error) {
 	if _, err := s.running(); err != nil {
 		return nil, err
 	}
 	for end := time.Now().Add(readyLimit); ; {
-		c, err := s.whoLeads(w)
+		c, err := s.currentLeader(w)
 		if c != nil || time.Now().After(end) {
 			return c, err
 		}
@@ -277,8 +276,8 @@ func (s *controlState) leader(w *World) (*controllerProcess, error) {
 	}
 }
 
-// whoLeads asks a controller for the current leader. Without one, the error has the response.
-func (s *controlState) whoLeads(w *World) (*controllerProcess, error) {
+// currentLeader asks a controller for the leader. If there is none, the error contains the response.
+func (s *controlState) currentLeader(w *World) (*controllerProcess, error) {
 	c, err := s.running()
 	if err != nil {
 		return nil, err

@@ -8,8 +8,8 @@ import (
 )
 
 // setPaused stops or continues a process.
-func setPaused(process *os.Process, still bool) error {
-	if still {
+func setPaused(process *os.Process, paused bool) error {
+	if paused {
 		return process.Signal(syscall.SIGSTOP)
 	}
 	return process.Signal(syscall.SIGCONT)

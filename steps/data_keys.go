@@ -38,7 +38,7 @@ func (w *World) clusterClient() (*clusterClient, error) {
 // clusterClientAsking returns a client with the slot map that one node gives in CLUSTER SLOTS.
 func (w *World) clusterClientAsking(m *member) (*clusterClient, error) {
 	c := newClusterClient(w.ctx, m.Addr(), w.traceAddr)
-	if w.cluster.guest != nil { // the scenario's slots are mapped to others
+	if w.cluster.shared != nil { // the scenario's slots are mapped to others
 		for i, primary := range w.cluster.members[:w.cluster.shape.Primaries] {
 			slots := w.cluster.shape.Slots(i)
 			c.learn([]wire.SlotEntry{{From: slots.From, To: slots.To, Nodes: []wire.SlotNode{{ID: primary.id}}}},
@@ -89,7 +89,7 @@ func (w *World) write(d *dataset) error {
 		}
 	}
 	if c.ask > 0 {
-		return nonsense("keys were written to a slot that is open, and lie at its target; write them before")
+		return invalidStep("keys were written to the target of a migrating slot; write them before the migration")
 	}
 	return nil
 }
@@ -121,7 +121,8 @@ func randomKeys(r *rand.Rand, count, longest int, alphabet string) []string {
 	return keys
 }
 
-// keysOfSlots makes the first count keys whose slots lie in the range. Some have a hash tag, and some the ending.
+// keysOfSlots returns the first count keys whose slots are in the range. A quarter have a hash tag, and a quarter end
+// with ending.
 func keysOfSlots(count int, slots wire.SlotRange, ending string) []string {
 	var keys []string
 	text := []byte("key:")
@@ -160,8 +161,8 @@ func randomText(r *rand.Rand, bytes int) string {
 	return string(text[:bytes])
 }
 
-// held returns the keys that each node holds, sorted.
-func (w *World) held(members []*member) (map[*member][]string, error) {
+// keysHeld returns the keys that each node holds, sorted.
+func (w *World) keysHeld(members []*member) (map[*member][]string, error) {
 	all := map[*member][]string{}
 	for _, m := range members {
 		value, err := w.client("first").do(m, "KEYS", "*")

@@ -9,6 +9,8 @@ import (
 	"strings"
 )
 
+// This file reads and sends the sequences of requests in the data_*.txt files. data_writes.txt describes their format.
+
 //go:embed data_writes.txt
 var writesText string
 
@@ -18,7 +20,7 @@ type writeSequence struct {
 	requests []string
 }
 
-// writeSequences returns those of data_writes.txt, which describes its format.
+// writeSequences returns the sequences of data_writes.txt.
 func writeSequences() []writeSequence { return sequencesIn(writesText) }
 
 func sequencesIn(text string) (all []writeSequence) {
@@ -71,14 +73,14 @@ func (w *World) knownSequences(members ...*member) (known []writeSequence, err e
 			knownBy[name]++
 		}
 	}
-	told := 0
+	count := 0
 	for _, s := range writeSequences() {
 		if !slices.ContainsFunc(s.commands, func(name string) bool { return knownBy[name] < len(members) }) {
-			known, told = append(known, s), told+len(s.commands)
+			known, count = append(known, s), count+len(s.commands)
 		}
 	}
 	const least = 90 // Redis 6.2 has more
-	return known, w.check(members[0].name, told >= least, fmt.Sprintf("%d known write commands", told),
+	return known, w.check(members[0].name, count >= least, fmt.Sprintf("%d known write commands", count),
 		fmt.Sprintf("%d", least))
 }
 
@@ -90,7 +92,7 @@ func (w *World) tagOn(m *member) (string, error) {
 	}
 	line, _ := v.line(m.name)
 	if len(line.Slots) == 0 {
-		return "", nonsense("node %s has no slots", m.name)
+		return "", invalidStep("node %s has no slots", m.name)
 	}
 	return keyOfSlot(line.Slots[0].From), nil
 }
@@ -105,7 +107,8 @@ func (w *World) nodeWithTag(name string) (*member, string, error) {
 	return m, tag, err
 }
 
-// eachSequence calls do with the requests of each sequence about keys that a node knows, and a prefix for the keys.
+// eachSequence calls do with each sequence that the node supports, and a prefix for its keys. It skips those for
+// functions.
 func (w *World) eachSequence(name string, do func(m *member, keys string, requests []string) error) error {
 	m, err := w.node(name)
 	if err != nil {
@@ -164,11 +167,11 @@ func sequenceWords(request string) (all []string, err error) {
 		}
 		quoted, err := strconv.QuotedPrefix(rest)
 		if err != nil {
-			return nil, nonsense("%s has a quote that does not end", request)
+			return nil, invalidStep("%s has an unclosed quote", request)
 		}
 		word, err := strconv.Unquote(quoted)
 		if err != nil {
-			return nil, nonsense("%s: %v", request, err)
+			return nil, invalidStep("%s: %v", request, err)
 		}
 		all, rest = append(all, word), rest[len(quoted):]
 	}
@@ -188,11 +191,11 @@ func (b *batch) add(request, keys string) {
 	if strings.Contains(request, `"<`) {
 		b.err = b.send()
 	}
-	b.words(request, keys)
+	b.addResolved(request, keys)
 }
 
-// words adds a request after looking up the reply that it depends on, if any.
-func (b *batch) words(request, keys string) {
+// addResolved adds a request, and replaces an argument such as "<DUMP $1>" by the reply to that command.
+func (b *batch) addResolved(request, keys string) {
 	if b.err != nil {
 		return
 	}

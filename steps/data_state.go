@@ -9,28 +9,28 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// portrait is what commands read of a key.
-type portrait struct {
+// keyState holds the replies of the read commands for one key.
+type keyState struct {
 	text  string
 	times []int64 // when the key expires, and then each field of a hash
-	// a stream has pending entries that were deleted; XCLAIM, which servers write to the file, does not create these
+	// a stream has pending entries that were deleted; the XCLAIM in an append-only file cannot recreate these
 	dangling bool
 }
 
-// functionsKey stands for the functions among the portraits, which no key of a cluster's scenario is named like.
+// functionsKey is the entry for the function libraries among the key states. No scenario has a key of this name.
 const functionsKey = " functions"
 
-// portraits reads all keys of a node, and its functions.
-func (w *World) portraits(m *member) (map[string]portrait, error) {
+// keyStates reads all keys of a node, and its functions.
+func (w *World) keyStates(m *member) (map[string]keyState, error) {
 	names, err := w.commandsOf(m)
 	if err != nil {
 		return nil, err
 	}
-	held, err := w.held([]*member{m})
+	held, err := w.keysHeld([]*member{m})
 	if err != nil {
 		return nil, err
 	}
-	all, err := w.portraitsOf(m, held[m], names["hpexpiretime"])
+	all, err := w.readKeyStates(m, held[m], names["hpexpiretime"])
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (w *World) portraits(m *member) (map[string]portrait, error) {
 		texts = append(texts, sortItems(library, 0).String())
 	}
 	slices.Sort(texts)
-	all[functionsKey] = portrait{text: strings.Join(texts, ", ")}
+	all[functionsKey] = keyState{text: strings.Join(texts, ", ")}
 	return all, err
 }
 
@@ -55,21 +55,21 @@ var typeReads = map[string][][]string{
 }
 
 // readsOf returns the requests for a key.
-func readsOf(kind, key string) (all [][]string) {
-	for _, read := range typeReads[kind] {
+func readsOf(typeName, key string) (all [][]string) {
+	for _, read := range typeReads[typeName] {
 		all = append(all, slices.Concat(strings.Fields(read[0]), []string{key}, read[1:]))
 	}
-	if all == nil && kindNamed(kind) != nil {
-		all = [][]string{kindNamed(kind).read(key)}
+	if all == nil && typeNamed(typeName) != nil {
+		all = [][]string{typeNamed(typeName).read(key)}
 	}
 	return all
 }
 
-// elementReads returns the requests that look for each element by its name.
-func elementReads(kind, key string, first wireValue, fieldsExpire bool) [][]string {
+// elementReads returns the requests that look up each element by name.
+func elementReads(typeName, key string, first wireValue, fieldsExpire bool) [][]string {
 	var elements []string
 	for i, item := range first.Items {
-		if kind == "set" || i%2 == 0 {
+		if typeName == "set" || i%2 == 0 {
 			elements = append(elements, item.Text)
 		}
 	}
@@ -77,7 +77,7 @@ func elementReads(kind, key string, first wireValue, fieldsExpire bool) [][]stri
 		return nil
 	}
 	slices.Sort(elements)
-	switch kind {
+	switch typeName {
 	case "set":
 		return [][]string{append([]string{"SMISMEMBER", key}, elements...)}
 	case "zset":
@@ -92,9 +92,9 @@ func elementReads(kind, key string, first wireValue, fieldsExpire bool) [][]stri
 	return nil
 }
 
-// portraitsOf reads the keys in three pipelines: types, values, and elements by their names.
-func (w *World) portraitsOf(m *member, keys []string, fieldsExpire bool) (map[string]portrait, error) {
-	c := w.client("portraits")
+// readKeyStates reads the keys in three pipelines: types, values, and elements by their names.
+func (w *World) readKeyStates(m *member, keys []string, fieldsExpire bool) (map[string]keyState, error) {
+	c := w.client("key states")
 	requests := [][]string{{"READONLY"}}
 	for _, key := range keys {
 		requests = append(requests, []string{"TYPE", key}, []string{"PEXPIRETIME", key})
@@ -112,20 +112,20 @@ func (w *World) portraitsOf(m *member, keys []string, fieldsExpire bool) (map[st
 	if err != nil {
 		return nil, err
 	}
-	all, byName := map[string]portrait{}, [][]string{{"READONLY"}}
+	all, byName := map[string]keyState{}, [][]string{{"READONLY"}}
 	values = values[1:]
 	for i, key := range keys {
-		kind := heads[2*i].Text
+		typeName := heads[2*i].Text
 		at, _ := heads[2*i+1].Int()
-		n := len(readsOf(kind, key))
-		text := kind
+		n := len(readsOf(typeName, key))
+		text := typeName
 		for _, value := range values[:n] {
-			text += " " + withoutOrder(kind, value).String()
+			text += " " + normalizedValue(typeName, value).String()
 		}
 		if n > 0 {
-			byName = append(byName, elementReads(kind, key, values[0], fieldsExpire)...)
+			byName = append(byName, elementReads(typeName, key, values[0], fieldsExpire)...)
 		}
-		all[key], values = portrait{text, []int64{at}, kind == "stream" && isDangling(values[0])}, values[n:]
+		all[key], values = keyState{text, []int64{at}, typeName == "stream" && isDangling(values[0])}, values[n:]
 	}
 	found, err := c.pipeline(m, byName...)
 	if err != nil {
@@ -166,15 +166,15 @@ func isDangling(stream wireValue) bool {
 	return false
 }
 
-// withoutOrder returns the reply without what may differ between two nodes with the same data.
-func withoutOrder(kind string, v wireValue) wireValue {
-	switch kind {
+// normalizedValue removes the order and the fields in which two nodes with the same data may differ.
+func normalizedValue(typeName string, v wireValue) wireValue {
+	switch typeName {
 	case "set":
 		return sortItems(v, 1)
 	case "hash":
 		return sortItems(v, 2)
 	case "stream":
-		return withoutTimes(v)
+		return withoutLocalFields(v)
 	}
 	return v
 }
@@ -199,29 +199,29 @@ func sortItems(v wireValue, group int) wireValue {
 	return v
 }
 
-// ownFields lists what XINFO STREAM tells that depends on how and when the node got the stream.
-var ownFields = []string{"radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
+// nodeLocalFields lists the fields of XINFO STREAM that may differ between nodes with the same data.
+var nodeLocalFields = []string{"radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
 	"iids-added", "iids-duplicates"}
 
-func withoutTimes(v wireValue) wireValue {
+func withoutLocalFields(v wireValue) wireValue {
 	var items []wireValue
 	for i := 0; i < len(v.Items); i++ {
-		if v.Items[i].Kind == wire.Bulk && slices.Contains(ownFields, v.Items[i].Text) {
+		if v.Items[i].Kind == wire.Bulk && slices.Contains(nodeLocalFields, v.Items[i].Text) {
 			i++
 			continue
 		}
-		items = append(items, withoutTimes(v.Items[i]))
+		items = append(items, withoutLocalFields(v.Items[i]))
 	}
 	v.Items = items
 	return v
 }
 
-func (w *World) checkPortraits(name string, got, want map[string]portrait, slack int64) error {
+func (w *World) checkKeyStates(name string, got, want map[string]keyState, slack int64) error {
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		g, x := got[key], want[key]
 		found, wanted := fromDifference(g.text, x.text)
-		if err := w.check(name, g.text == x.text, cut(fmt.Sprintf("key %q: %s", key, found)),
-			cut(fmt.Sprintf("key %q: %s", key, wanted))); err != nil {
+		if err := w.check(name, g.text == x.text, truncate(fmt.Sprintf("key %q: %s", key, found)),
+			truncate(fmt.Sprintf("key %q: %s", key, wanted))); err != nil {
 			return err
 		}
 		same := slices.EqualFunc(g.times, x.times, func(a, b int64) bool { return max(a-b, b-a) <= slack })

@@ -10,11 +10,10 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// This file creates, changes and reads keys of every type, in a form that can be compared between servers whatever
-// their encodings.
+// This file creates, changes and reads keys of every data type, in a form that does not depend on a server's encodings.
 
-// valueKind is a type of value.
-type valueKind struct {
+// dataType has the commands that create, read and change values of one type.
+type dataType struct {
 	name   string                                  // the reply of TYPE
 	create func(r *rand.Rand, key string) []string // creates a value of random size
 	read   func(key string) []string               // reads the whole value
@@ -25,36 +24,36 @@ type valueKind struct {
 	change []func(r *rand.Rand, key string) []string // change, create or delete it
 }
 
-// someMembers returns a random size. Most are small; some are too large for the compact encodings.
-func someMembers(r *rand.Rand) int {
+// randomSize returns a random size. Most are small; some are too large for the compact encodings.
+func randomSize(r *rand.Rand) int {
 	if r.IntN(10) == 0 {
 		return 100 + r.IntN(500)
 	}
 	return 1 + r.IntN(20)
 }
 
-// someMember returns one of a limited number of members, so that writes hit existing ones.
-func someMember(r *rand.Rand) string {
+// randomMember returns one of a limited number of members, so that writes hit existing ones.
+func randomMember(r *rand.Rand) string {
 	switch r.IntN(8) {
 	case 0, 1, 2:
 		return itoa(r.IntN(1000))
 	case 3:
-		return numbers[r.IntN(len(numbers))]
+		return edgeNumbers[r.IntN(len(edgeNumbers))]
 	}
 	return "member:" + itoa(r.IntN(1000))
 }
 
-// numbers has integers at the limits of their encodings, and texts that only look like integers.
-var numbers = []string{
+// edgeNumbers has integers at the limits of their encodings, and texts that only look like integers.
+var edgeNumbers = []string{
 	"-1", "-128", "-129", "4095", "4096", "-4097", "32767", "-32768", "-32769", "65536", "8388607", "-8388609",
 	"2147483647", "-2147483648", "-2147483649", "9223372036854775807", "-9223372036854775808", "9223372036854775808",
 	"-0", "+1", "007", " 1", "",
 }
 
-// eachOf makes a command with a random number of items after the key.
-func eachOf(r *rand.Rand, name, key string, item func(i int) []string) []string {
+// withItems returns a command with a random number of items after the key.
+func withItems(r *rand.Rand, name, key string, item func(i int) []string) []string {
 	args := []string{name, key}
-	for i := range someMembers(r) {
+	for i := range randomSize(r) {
 		args = append(args, item(i)...)
 	}
 	return args
@@ -71,12 +70,12 @@ func fixed(args ...string) func(*rand.Rand) []string {
 
 func score(r *rand.Rand) string { return fmt.Sprintf("%g", float64(r.IntN(4000)-2000)/8) }
 
-var valueKinds = []valueKind{
+var dataTypes = []dataType{
 	{
 		name: "string",
 		create: func(r *rand.Rand, key string) []string {
 			if r.IntN(4) == 0 {
-				return []string{"SET", key, numbers[r.IntN(len(numbers))]}
+				return []string{"SET", key, edgeNumbers[r.IntN(len(edgeNumbers))]}
 			}
 			return []string{"SET", key, randomText(r, r.IntN(300))}
 		},
@@ -92,28 +91,28 @@ var valueKinds = []valueKind{
 	{
 		name: "list",
 		create: func(r *rand.Rand, key string) []string {
-			return eachOf(r, "RPUSH", key, func(int) []string { return []string{someMember(r)} })
+			return withItems(r, "RPUSH", key, func(int) []string { return []string{randomMember(r)} })
 		},
 		read: func(key string) []string { return []string{"LRANGE", key, "0", "-1"} },
 		change: []func(*rand.Rand, string) []string{
-			with("LPUSH", func(r *rand.Rand) []string { return []string{someMember(r), randomText(r, 20)} }),
-			with("RPUSH", func(r *rand.Rand) []string { return []string{someMember(r)} }),
+			with("LPUSH", func(r *rand.Rand) []string { return []string{randomMember(r), randomText(r, 20)} }),
+			with("RPUSH", func(r *rand.Rand) []string { return []string{randomMember(r)} }),
 			with("LPOP", fixed()), with("RPOP", fixed("2")), with("LTRIM", fixed("0", "200")),
-			with("LREM", func(r *rand.Rand) []string { return []string{"1", someMember(r)} }),
-			with("LINSERT", func(r *rand.Rand) []string { return []string{"BEFORE", someMember(r), "inserted"} }),
+			with("LREM", func(r *rand.Rand) []string { return []string{"1", randomMember(r)} }),
+			with("LINSERT", func(r *rand.Rand) []string { return []string{"BEFORE", randomMember(r), "inserted"} }),
 			func(_ *rand.Rand, key string) []string { return []string{"LMOVE", key, key, "LEFT", "RIGHT"} },
 		},
 	},
 	{
 		name: "set",
 		create: func(r *rand.Rand, key string) []string {
-			return eachOf(r, "SADD", key, func(int) []string { return []string{someMember(r)} })
+			return withItems(r, "SADD", key, func(int) []string { return []string{randomMember(r)} })
 		},
 		read:   func(key string) []string { return []string{"SMEMBERS", key} },
 		sorted: true,
 		change: []func(*rand.Rand, string) []string{
-			with("SADD", func(r *rand.Rand) []string { return []string{someMember(r), someMember(r)} }),
-			with("SREM", func(r *rand.Rand) []string { return []string{someMember(r)} }),
+			with("SADD", func(r *rand.Rand) []string { return []string{randomMember(r), randomMember(r)} }),
+			with("SREM", func(r *rand.Rand) []string { return []string{randomMember(r)} }),
 			with("SPOP", fixed()), with("SPOP", fixed("3")), // random, and the same on replicas
 			func(_ *rand.Rand, key string) []string { return []string{"SUNIONSTORE", key, key, key} },
 		},
@@ -121,16 +120,18 @@ var valueKinds = []valueKind{
 	{
 		name: "hash",
 		create: func(r *rand.Rand, key string) []string {
-			return eachOf(r, "HSET", key, func(int) []string { return []string{someMember(r), itoa(r.IntN(1000))} })
+			return withItems(r, "HSET", key, func(int) []string {
+				return []string{randomMember(r), itoa(r.IntN(1000))}
+			})
 		},
 		read:   func(key string) []string { return []string{"HGETALL", key} },
 		sorted: true, pairs: true,
 		change: []func(*rand.Rand, string) []string{
 			with("HSET", func(r *rand.Rand) []string {
-				return []string{someMember(r), someMember(r), "f",
+				return []string{randomMember(r), randomMember(r), "f",
 					randomText(r, 70)}
 			}),
-			with("HDEL", func(r *rand.Rand) []string { return []string{someMember(r)} }),
+			with("HDEL", func(r *rand.Rand) []string { return []string{randomMember(r)} }),
 			with("HINCRBY", fixed("n", "7")), with("HINCRBYFLOAT", fixed("x", "0.1")),
 			with("HSETNX", fixed("once", "1")),
 		},
@@ -138,43 +139,43 @@ var valueKinds = []valueKind{
 	{
 		name: "zset",
 		create: func(r *rand.Rand, key string) []string {
-			return eachOf(r, "ZADD", key, func(i int) []string { return []string{score(r), "member:" + itoa(i)} })
+			return withItems(r, "ZADD", key, func(i int) []string { return []string{score(r), "member:" + itoa(i)} })
 		},
 		read:  func(key string) []string { return []string{"ZRANGE", key, "0", "-1", "WITHSCORES"} },
 		pairs: true, scores: true,
 		change: []func(*rand.Rand, string) []string{
-			with("ZADD", func(r *rand.Rand) []string { return []string{score(r), someMember(r)} }),
-			with("ZINCRBY", func(r *rand.Rand) []string { return []string{"0.1", someMember(r)} }),
-			with("ZREM", func(r *rand.Rand) []string { return []string{someMember(r)} }),
+			with("ZADD", func(r *rand.Rand) []string { return []string{score(r), randomMember(r)} }),
+			with("ZINCRBY", func(r *rand.Rand) []string { return []string{"0.1", randomMember(r)} }),
+			with("ZREM", func(r *rand.Rand) []string { return []string{randomMember(r)} }),
 			with("ZPOPMIN", fixed()), with("ZPOPMAX", fixed("2")), with("ZREMRANGEBYRANK", fixed("100", "-1")),
 		},
 	},
 	{
 		name: "stream",
 		create: func(r *rand.Rand, key string) []string {
-			return scripted("EVAL", fillStream, key, itoa(someMembers(r)), randomText(r, r.IntN(100)))
+			return scriptCall("EVAL", fillStream, key, itoa(randomSize(r)), randomText(r, r.IntN(100)))
 		},
-		read: func(key string) []string { return scripted("EVAL_RO", readStream, key) },
+		read: func(key string) []string { return scriptCall("EVAL_RO", readStream, key) },
 		change: []func(*rand.Rand, string) []string{
 			with("XADD", func(r *rand.Rand) []string {
-				return []string{"*", "n", itoa(r.IntN(1e6)), someMember(r), randomText(r, 20)}
+				return []string{"*", "n", itoa(r.IntN(1e6)), randomMember(r), randomText(r, 20)}
 			}),
 			with("XADD", fixed("MAXLEN", "~", "300", "*", "n", "1")), with("XTRIM", fixed("MAXLEN", "400")),
-			func(_ *rand.Rand, key string) []string { return scripted("EVAL", deleteFromStream, key) },
+			func(_ *rand.Rand, key string) []string { return scriptCall("EVAL", deleteFromStream, key) },
 			func(r *rand.Rand, key string) []string {
-				return scripted("EVAL", readInGroup, key, "group:"+itoa(r.IntN(2)), "consumer:"+itoa(r.IntN(5)))
+				return scriptCall("EVAL", readInGroup, key, "group:"+itoa(r.IntN(2)), "consumer:"+itoa(r.IntN(5)))
 			},
 		},
 	},
 }
 
-// scripted makes a call of a script with one key.
-func scripted(name, script, key string, args ...string) []string {
+// scriptCall makes a call of a script with one key.
+func scriptCall(name, script, key string, args ...string) []string {
 	return append([]string{name, script, "1", key}, args...)
 }
 
-// Scripts that change a stream, and readStream, which reads all that replicas must have: entries, the last ID, groups,
-// how far each has read, and pending entries. The last ID is that of a deleted entry.
+// These scripts change a stream; fillStream leaves a deleted entry as the last ID. readStream reads all that replicas
+// must have: entries, the last ID, groups with their positions, and pending entries.
 const (
 	fillStream = `for i = 1, tonumber(ARGV[1]) do redis.call('XADD', KEYS[1], '*', 'n', i, 'text', ARGV[2]) end
 redis.call('XDEL', KEYS[1], redis.call('XADD', KEYS[1], '*', 'n', 'deleted'))`
@@ -204,35 +205,35 @@ end
 return all`
 )
 
-// ofAnyKind lists commands for keys of any type.
-var ofAnyKind = []func(*rand.Rand, string) []string{
+// anyTypeWrites lists commands for keys of any type.
+var anyTypeWrites = []func(*rand.Rand, string) []string{
 	with("EXPIRE", func(r *rand.Rand) []string { return []string{itoa(1000 + r.IntN(1000))} }),
 	with("PEXPIRE", func(r *rand.Rand) []string { return []string{itoa(1 + r.IntN(50))} }), // expires soon
 	with("PERSIST", fixed()),
 	with("DEL", fixed()),
 }
 
-// kindOf returns the type of the key with a number.
-func kindOf(number int) *valueKind { return &valueKinds[number%len(valueKinds)] }
+// typeOfKey returns the type of the key with this number.
+func typeOfKey(number int) *dataType { return &dataTypes[number%len(dataTypes)] }
 
 // randomWrite returns a random command that changes the key with a number.
 func randomWrite(r *rand.Rand, key string, number int) []string {
-	k := kindOf(number)
+	k := typeOfKey(number)
 	if r.IntN(8) == 0 {
 		return k.create(r, key)
 	}
 	if r.IntN(12) == 0 {
-		return ofAnyKind[r.IntN(len(ofAnyKind))](r, key)
+		return anyTypeWrites[r.IntN(len(anyTypeWrites))](r, key)
 	}
 	return k.change[r.IntN(len(k.change))](r, key)
 }
 
-// laterKinds lists types that only some servers have. They are read but never created at random.
-var laterKinds = []valueKind{
+// newerTypes lists the types that only newer servers have. They are read, but never created at random.
+var newerTypes = []dataType{
 	{name: "array", read: func(key string) []string {
 		return []string{"ARSCAN", key, "0", "18446744073709551614"}
 	}},
-	{name: "vectorset", read: func(key string) []string { return scripted("EVAL_RO", readVectors, key) }},
+	{name: "vectorset", read: func(key string) []string { return scriptCall("EVAL_RO", readVectors, key) }},
 }
 
 // readVectors reads each element with its stored vector, the vector's length, and its attribute.
@@ -243,12 +244,12 @@ for _, name in ipairs(redis.call('VRANGE', KEYS[1], '-', '+')) do
 end
 return all`
 
-// kindNamed returns the type with a name, or nil.
-func kindNamed(name string) *valueKind {
-	for _, kinds := range [][]valueKind{valueKinds, laterKinds} {
-		for i := range kinds {
-			if kinds[i].name == name {
-				return &kinds[i]
+// typeNamed returns the type with a name, or nil.
+func typeNamed(name string) *dataType {
+	for _, types := range [][]dataType{dataTypes, newerTypes} {
+		for i := range types {
+			if types[i].name == name {
+				return &types[i]
 			}
 		}
 	}
@@ -257,25 +258,25 @@ func kindNamed(name string) *valueKind {
 
 // content is a key's value in comparable form.
 type content struct {
-	kind     string // "" for a missing key
+	typeName string // "" for a missing key
 	elements []string
 	expires  int64 // Unix time in milliseconds; -1: never
 }
 
 func (c content) String() string {
-	if c.kind == "" {
+	if c.typeName == "" {
 		return "nothing"
 	}
-	return fmt.Sprintf("%s %q, expiring at %d", c.kind, c.elements, c.expires)
+	return fmt.Sprintf("%s %q, expiring at %d", c.typeName, c.elements, c.expires)
 }
 
 // hasValueOf reports whether two keys have the same value; they may expire at different times.
 func (c content) hasValueOf(other content) bool {
-	return c.kind == other.kind && slices.Equal(c.elements, other.elements)
+	return c.typeName == other.typeName && slices.Equal(c.elements, other.elements)
 }
 
 // content combines the replies to read and to PEXPIRETIME.
-func (k *valueKind) content(value, expires wireValue) content {
+func (k *dataType) content(value, expires wireValue) content {
 	parts := []string{value.Text}
 	if value.Kind == wire.Array {
 		parts = textsOf(value)
@@ -297,7 +298,7 @@ func (k *valueKind) content(value, expires wireValue) content {
 	return content{k.name, parts, at}
 }
 
-// pipeliner sends commands about keys to the cluster or to one node, and returns the replies.
+// pipeliner pipelines one command for each key, to the cluster or to one node.
 type pipeliner interface {
 	pipeline(keys []string, command func(key string) []string) ([]wireValue, error)
 }
@@ -326,9 +327,9 @@ func (w *World) contents(from pipeliner, keys []string) (map[string]content, err
 	if err != nil {
 		return nil, err
 	}
-	found := map[string]*valueKind{}
+	found := map[string]*dataType{}
 	for i, key := range keys {
-		found[key] = kindNamed(types[i].Text)
+		found[key] = typeNamed(types[i].Text)
 	}
 	values, err := from.pipeline(keys, func(key string) []string {
 		if found[key] == nil {
@@ -359,8 +360,8 @@ func (w *World) checkContents(m string, got, want map[string]content, slack int6
 		same := g.hasValueOf(x) && max(g.expires-x.expires, x.expires-g.expires) <= slack
 		var found, wanted string
 		if !same { // formatting all values would take long
-			found, wanted = fmt.Sprintf("key %q: %s", key, cut(g.String())),
-				fmt.Sprintf("key %q: %s", key, cut(x.String()))
+			found, wanted = fmt.Sprintf("key %q: %s", key, truncate(g.String())),
+				fmt.Sprintf("key %q: %s", key, truncate(x.String()))
 		}
 		if err := w.check(m, same, found, wanted); err != nil {
 			return err

@@ -38,7 +38,7 @@ func TestContents(t *testing.T) {
 		{"string", wireValue{Kind: wire.Bulk, Text: "x"}, wireValue{Kind: wire.Bulk, Text: "x"}, true},
 		{"string", wireValue{Kind: wire.Bulk, Text: "x"}, wireValue{Kind: wire.Bulk}, false},
 	} {
-		k := kindNamed(c.kind)
+		k := typeNamed(c.kind)
 		if same := k.content(c.a, never).hasValueOf(k.content(c.b, never)); same != c.same {
 			t.Errorf("%s: %s and %s: the same %v, want %v", c.kind, c.a, c.b, same, c.same)
 		}

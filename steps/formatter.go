@@ -51,17 +51,17 @@ func (f *formatter) Skipped(p *messages.Pickle, s *messages.PickleStep, _ *forma
 
 // Undefined records a step that no expression matches.
 func (f *formatter) Undefined(p *messages.Pickle, s *messages.PickleStep, _ *formatters.StepDefinition) {
-	f.ledger.settleStep(p, s, reports.HarnessError, nonsense("nothing matches %q", s.Text))
+	f.ledger.settleStep(p, s, reports.HarnessError, invalidStep("nothing matches %q", s.Text))
 }
 
 // Pending records a step that is declared but not implemented.
 func (f *formatter) Pending(p *messages.Pickle, s *messages.PickleStep, _ *formatters.StepDefinition) {
-	f.ledger.settleStep(p, s, reports.HarnessError, nonsense("%q is not written yet", s.Text))
+	f.ledger.settleStep(p, s, reports.HarnessError, invalidStep("%q is not written yet", s.Text))
 }
 
 // Ambiguous records a step that several expressions match.
 func (f *formatter) Ambiguous(p *messages.Pickle, s *messages.PickleStep, _ *formatters.StepDefinition, err error) {
-	f.ledger.settleStep(p, s, reports.HarnessError, nonsense("%v", err))
+	f.ledger.settleStep(p, s, reports.HarnessError, invalidStep("%v", err))
 }
 
 // TestRunStarted, Feature, Pickle, Defined and Summary complete the interface; the ledger needs none of them.

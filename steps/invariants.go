@@ -22,8 +22,8 @@ func violated(node, format string, args ...any) error {
 	return &violation{node, fmt.Sprintf(format, args...)}
 }
 
-// quietTimeouts is how many node timeouts a cluster may take to settle before its nodes have to agree.
-const quietTimeouts = 8
+// agreeTimeouts is how many node timeouts the nodes may take to agree after a scenario.
+const agreeTimeouts = 8
 
 // invariants returns the first broken invariant.
 func (w *World) invariants() error {
@@ -39,18 +39,18 @@ func (w *World) invariants() error {
 	return nil
 }
 
-// crashWords are in the log of a server that has crashed.
-var crashWords = []string{
+// crashMarkers appear in the log of a server that has crashed.
+var crashMarkers = []string{
 	"REDIS BUG REPORT", "VALKEY BUG REPORT", "ASSERTION FAILED", "Guru Meditation", "crashed by signal",
 	"\npanic: ", "\nfatal error: ", "runtime error: ", "AddressSanitizer", "WARNING: DATA RACE",
 	"Traceback (most recent",
 }
 
-// crashIn returns the first line of a log that tells of a crash, or "".
+// crashIn returns the first line of a log that reports a crash, or "".
 func crashIn(log string) string {
 	log = "\n" + log
 	first := len(log)
-	for _, words := range crashWords {
+	for _, words := range crashMarkers {
 		if i := strings.Index(log, words); i >= 0 {
 			first = min(first, i+1)
 		}
@@ -64,8 +64,8 @@ func crashIn(log string) string {
 
 func (w *World) noCrash() error {
 	for _, m := range w.cluster.members {
-		reader, able := m.Node.(target.LogReader)
-		if !able {
+		reader, ok := m.Node.(target.LogReader)
+		if !ok {
 			continue
 		}
 		text, err := reader.Log()

@@ -60,7 +60,7 @@ func (v *view) agreesWithInfo(ctx context.Context) error {
 	}
 	for _, field := range []string{"cluster_known_nodes", "cluster_slots_assigned", "cluster_slots_ok",
 		"cluster_slots_pfail", "cluster_slots_fail", "cluster_my_epoch"} {
-		if got, told := info[field]; told && got != itoa(want[field]) {
+		if got, ok := info[field]; ok && got != itoa(want[field]) {
 			return violated(v.of.name, "node %s says %s:%s in CLUSTER INFO, and %d in CLUSTER NODES", v.of.name, field, got,
 				want[field])
 		}
@@ -87,7 +87,7 @@ func (v *view) agreesWithSlots(ctx context.Context) error {
 	var named slotMap
 	for _, e := range entries {
 		for i, n := range e.Nodes {
-			if problem := v.misnames(n.ID, i == 0); n.ID != "" && problem != "" {
+			if problem := v.roleMismatch(n.ID, i == 0); n.ID != "" && problem != "" {
 				return violated(v.of.name, "node %s %s in CLUSTER SLOTS, and not in CLUSTER NODES", v.of.name, problem)
 			}
 		}
@@ -102,8 +102,8 @@ func (v *view) agreesWithSlots(ctx context.Context) error {
 	return nil
 }
 
-// misnames describes a node that another command lists in a role which CLUSTER NODES does not give it, or returns "".
-func (v *view) misnames(id string, isPrimary bool) string {
+// roleMismatch describes a node whose role in another command differs from that in CLUSTER NODES, or returns "".
+func (v *view) roleMismatch(id string, isPrimary bool) string {
 	role, flag := "a replica", "slave"
 	if isPrimary {
 		role, flag = "a primary", "master"
@@ -138,7 +138,7 @@ func (v *view) agreesWithShards(ctx context.Context) error {
 			if n.Role == "master" {
 				primaries++
 			}
-			if problem := v.misnames(n.ID, n.Role == "master"); problem != "" {
+			if problem := v.roleMismatch(n.ID, n.Role == "master"); problem != "" {
 				return violated(v.of.name, "node %s %s in CLUSTER SHARDS, and not in CLUSTER NODES", v.of.name, problem)
 			}
 		}
@@ -163,7 +163,7 @@ func (v *view) agreesWithShards(ctx context.Context) error {
 	return nil
 }
 
-// answersAgree waits until each node gives the same information in all its answers.
+// answersAgree waits until the topology commands of each node agree with each other.
 func (w *World) answersAgree() error {
 	if w.cluster.shape.Nodes() == 1 {
 		return nil

@@ -19,7 +19,7 @@ const comparedValues = 300
 
 // nodeData is a node's keys and replication state.
 type nodeData struct {
-	probe
+	inspector
 	from    pipeliner // reads the values
 	v       *view
 	count   int      // DBSIZE
@@ -28,35 +28,35 @@ type nodeData struct {
 	synced  bool   // the link to its primary is up
 	offset  string // replication id and offset
 
-	libraries []string // source of each function library, sorted; nil: the node has no functions, or does not tell
+	libraries []string // source of each function library, sorted; nil: the node has no functions, or hides them
 }
 
-// probe is a connection of the suite that reads from one node, which may be a replica.
-type probe struct {
+// inspector is a connection of the harness that reads the keys of one node, which may be a replica.
+type inspector struct {
 	m    *member
 	conn *wire.Conn
 	ctx  context.Context
 }
 
-// probe connects to a node. The scenario may have left it unable to answer.
-func (w *World) probe(m *member) (probe, error) {
-	ctx, cancel := context.WithTimeout(w.ctx, lookLimit)
+// inspect connects to a node. The scenario may have left it unable to answer.
+func (w *World) inspect(m *member) (inspector, error) {
+	ctx, cancel := context.WithTimeout(w.ctx, askLimit)
 	defer cancel()
-	conn, err := wire.Dial(access.With(wire.Through(ctx, nil), m.way), m.Addr())
+	conn, err := wire.Dial(access.With(wire.Through(ctx, nil), m.access), m.Addr())
 	if err != nil {
-		return probe{}, err
+		return inspector{}, err
 	}
-	p := probe{m, conn, w.ctx}
+	p := inspector{m, conn, w.ctx}
 	if _, err := p.all([]string{"READONLY"}); err != nil {
 		conn.Close()
-		return probe{}, err
+		return inspector{}, err
 	}
 	return p, nil
 }
 
 // all sends commands in one write.
-func (p probe) all(commands ...[]string) ([]wireValue, error) {
-	ctx, cancel := context.WithTimeout(p.ctx, lookLimit)
+func (p inspector) all(commands ...[]string) ([]wireValue, error) {
+	ctx, cancel := context.WithTimeout(p.ctx, askLimit)
 	defer cancel()
 	sent := make([][]string, len(commands))
 	for i, args := range commands {
@@ -66,7 +66,7 @@ func (p probe) all(commands ...[]string) ([]wireValue, error) {
 }
 
 // pipeline implements pipeliner.
-func (p probe) pipeline(keys []string, command func(string) []string) ([]wireValue, error) {
+func (p inspector) pipeline(keys []string, command func(string) []string) ([]wireValue, error) {
 	commands := make([][]string, len(keys))
 	for i, key := range keys {
 		commands[i] = command(key)
@@ -79,38 +79,38 @@ func (w *World) dataAgrees() error {
 	if w.cluster.shape.Nodes() == 1 || w.pool.exists && !w.pool.destructive {
 		return nil
 	}
-	var probes []probe
+	var inspectors []inspector
 	defer func() {
-		for _, p := range probes {
+		for _, p := range inspectors {
 			p.conn.Close()
 		}
 	}()
 	for _, m := range w.cluster.running() {
-		if p, err := w.probe(m); err == nil {
-			probes = append(probes, p)
+		if p, err := w.inspect(m); err == nil {
+			inspectors = append(inspectors, p)
 		}
 	}
 	return w.eventually(func() error {
-		err := w.dataProblem(probes)
+		err := w.dataProblem(inspectors)
 		if err != nil {
-			deleteExpired(probes)
+			deleteExpired(inspectors)
 		}
 		return err
 	})
 }
 
-// deleteExpired makes nodes visit all keys. An expired key counts in DBSIZE but is not listed, until the primary visits
-// it.
-func deleteExpired(probes []probe) {
-	for _, p := range probes {
+// deleteExpired scans all keys, which makes primaries delete the expired ones. Until then, they count in DBSIZE but are
+// not listed.
+func deleteExpired(inspectors []inspector) {
+	for _, p := range inspectors {
 		_, _ = p.all([]string{"SCAN", "0", "COUNT", "1000000"}) // the next comparison shows the effect
 	}
 }
 
 // dataProblem returns an error about the keys of the nodes.
-func (w *World) dataProblem(probes []probe) error {
+func (w *World) dataProblem(inspectors []inspector) error {
 	all := map[string]*nodeData{}
-	for _, p := range probes {
+	for _, p := range inspectors {
 		if d := w.readData(p); d != nil {
 			all[p.m.name] = d
 		}
@@ -136,7 +136,7 @@ func (w *World) dataProblem(probes []probe) error {
 }
 
 // readData reads a node's keys and replication state, or returns nil if it refuses.
-func (w *World) readData(p probe) *nodeData {
+func (w *World) readData(p inspector) *nodeData {
 	v, err := w.cluster.view(w.ctx, p.m)
 	if err != nil {
 		return nil
@@ -146,7 +146,7 @@ func (w *World) readData(p probe) *nodeData {
 	if err != nil || slices.ContainsFunc(replies[:3], wireValue.IsError) {
 		return nil
 	}
-	d := &nodeData{probe: p, from: p, v: v}
+	d := &nodeData{inspector: p, from: p, v: v}
 	count, _ := replies[0].Int()
 	d.count = int(count)
 	for _, item := range replies[1].Items {
@@ -204,7 +204,8 @@ func (d *nodeData) ownsItsKeys() error {
 	for _, key := range d.keys {
 		slot := wire.SlotOf(key)
 		if owner := d.v.owner(slot); !d.serves(slot) && owner != "nobody" {
-			return violated(d.m.name, "node %s holds key %q of slot %d, which %s owns", d.m.name, cut(key), slot, owner)
+			return violated(d.m.name, "node %s holds key %q of slot %d, which %s owns",
+				d.m.name, truncate(key), slot, owner)
 		}
 	}
 	return nil
@@ -252,8 +253,8 @@ func (w *World) matchesPrimary(d, primary *nodeData) error {
 	}
 	for _, key := range keys {
 		if g, x := got[key], want[key]; !g.hasValueOf(x) || g.expires != x.expires {
-			return violated(d.m.name, "key %q on replica %s is %s, and on its primary %s %s", cut(key), d.m.name,
-				cut(g.String()), primary.m.name, cut(x.String()))
+			return violated(d.m.name, "key %q on replica %s is %s, and on its primary %s %s", truncate(key), d.m.name,
+				truncate(g.String()), primary.m.name, truncate(x.String()))
 		}
 	}
 	return nil
@@ -263,7 +264,7 @@ func (w *World) matchesPrimary(d, primary *nodeData) error {
 func describeKeys(keys, others []string) string {
 	for _, key := range keys {
 		if _, has := slices.BinarySearch(others, key); !has {
-			return fmt.Sprintf("%d keys with %q among them", len(keys), cut(key))
+			return fmt.Sprintf("%d keys with %q among them", len(keys), truncate(key))
 		}
 	}
 	return fmt.Sprintf("%d keys", len(keys))

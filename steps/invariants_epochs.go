@@ -13,8 +13,8 @@ type epochs struct {
 	decrease string
 }
 
-// noteNodes records the node's own epoch in CLUSTER NODES. It does not follow the config epoch of a replica: the one
-// that it had as a primary need not be on disk, and after a reset it restarts as a primary with 0.
+// noteNodes records the node's own config epoch in CLUSTER NODES. It ignores replicas: the epoch that a replica had as
+// a primary need not be on disk, and after a reset it restarts as a primary with epoch 0.
 func (e *epochs) noteNodes(v *view) {
 	for _, l := range v.lines {
 		switch {
@@ -29,7 +29,7 @@ func (e *epochs) noteNodes(v *view) {
 
 // noteInfo records the current epoch in CLUSTER INFO.
 func (e *epochs) noteInfo(fields map[string]string) {
-	if text, told := fields["cluster_current_epoch"]; told {
+	if text, ok := fields["cluster_current_epoch"]; ok {
 		e.note("current epoch", &e.current, uint64(number(text)))
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 // matchesNodesConf compares a node's view with its nodes.conf, which it would load after a restart.
 func (v *view) matchesNodesConf() error {
-	reader, able := v.of.Node.(target.ConfReader)
-	if !able || v.of.unwritable {
+	reader, ok := v.of.Node.(target.ConfReader)
+	if !ok || v.of.unwritable {
 		return nil
 	}
 	text, err := reader.NodesConf()
@@ -27,11 +27,11 @@ func (v *view) matchesNodesConf() error {
 			v.of.name, vars["lastVoteEpoch"], vars["currentEpoch"])
 	}
 	onDisk := &view{of: v.of, c: v.c, lines: lines}
-	said, saved := v.persistentState(onDisk), onDisk.persistentState(onDisk)
-	for i := range max(len(said), len(saved)) {
+	current, saved := v.persistentState(onDisk), onDisk.persistentState(onDisk)
+	for i := range max(len(current), len(saved)) {
 		now, then := "nothing", "nothing"
-		if i < len(said) {
-			now = said[i]
+		if i < len(current) {
+			now = current[i]
 		}
 		if i < len(saved) {
 			then = saved[i]
@@ -40,12 +40,12 @@ func (v *view) matchesNodesConf() error {
 			return violated(v.of.name, "node %s says %q, and its nodes.conf %q", v.of.name, now, then)
 		}
 	}
-	return v.findsOthersAfterRestart(onDisk)
+	return v.savedAddressesMatch(onDisk)
 }
 
-// findsOthersAfterRestart compares the addresses of the nodes that this one reaches. The client port is only compared
-// without TLS, as it depends on the client that asks for it.
-func (v *view) findsOthersAfterRestart(onDisk *view) error {
+// savedAddressesMatch checks that nodes.conf has the current address of every connected node. It skips the client port
+// on secured clusters, where the reported port depends on the client's connection.
+func (v *view) savedAddressesMatch(onDisk *view) error {
 	for _, l := range v.lines {
 		name := v.c.nameOf(l.ID)
 		saved, found := onDisk.line(name)
@@ -53,7 +53,7 @@ func (v *view) findsOthersAfterRestart(onDisk *view) error {
 			continue
 		}
 		host, port := saved.Host, saved.Port
-		if announced := saved.Aux["client-ipv4"]; announced != "" { // what the nodes of Valkey tell their clients
+		if announced := saved.Aux["client-ipv4"]; announced != "" { // the address that Valkey gives clients
 			host = announced
 		}
 		if announced := saved.Aux["client-tcp-port"]; announced != "" {

@@ -121,15 +121,15 @@ func TestHistoryLimit(t *testing.T) {
 	h := &history{}
 	h.begin(1000)
 	var writer, reader []porcupine.Operation
-	writer = h.add(writer, 0, touch{key: 1, write: true, value: 1}, h.now(), 1)
+	writer = h.add(writer, 0, keyOp{key: 1, write: true, value: 1}, h.now(), 1)
 	h.kept.Store(historyLimit) // the next one reaches the limit
-	writer = h.add(writer, 0, touch{key: 1, write: true, value: 2}, h.now(), 2)
+	writer = h.add(writer, 0, keyOp{key: 1, write: true, value: 2}, h.now(), 2)
 	called := h.now()
-	writer = h.add(writer, 0, touch{key: 1, write: true, value: 3}, called, 3)
+	writer = h.add(writer, 0, keyOp{key: 1, write: true, value: 3}, called, 3)
 	if len(writer) != 2 {
 		t.Fatalf("%d writes are kept", len(writer))
 	}
-	reader = append(reader, porcupine.Operation{Input: touch{key: 1}, Call: 0, Output: int64(3), Return: called + 1})
+	reader = append(reader, porcupine.Operation{Input: keyOp{key: 1}, Call: 0, Output: int64(3), Return: called + 1})
 	if !h.isLinearizable(writer, reader) {
 		t.Error("it judged a read that may have seen a write after the limit")
 	}
@@ -143,8 +143,8 @@ func TestHistoryLimit(t *testing.T) {
 func TestHistoryOfWriteWithoutReply(t *testing.T) {
 	h := &history{}
 	h.begin(1000)
-	writes := h.addUnknown(nil, 0, touch{key: 1, write: true, value: 5}, h.now())
-	read := func(value int64) []porcupine.Operation { return h.add(nil, 1, touch{key: 1}, h.now(), value) }
+	writes := h.addUnknown(nil, 0, keyOp{key: 1, write: true, value: 5}, h.now())
+	read := func(value int64) []porcupine.Operation { return h.add(nil, 1, keyOp{key: 1}, h.now(), value) }
 	if !h.isLinearizable(writes, read(0), read(0), read(5)) {
 		t.Error("it rejected a write that took effect late")
 	}
@@ -192,7 +192,7 @@ func (v values) pipeline(keys []string, command func(string) []string) (replies 
 func TestInvariantReplicaMatchesPrimary(t *testing.T) {
 	holds := func(name, stream string, expires int64, texts map[string]string) *nodeData {
 		all := wire.NodeLine{Flags: []string{"myself"}, Slots: []wire.SlotRange{{From: 0, To: wire.Slots - 1}}}
-		h := &nodeData{probe: probe{m: &member{name: name}}, v: &view{lines: []wire.NodeLine{all}},
+		h := &nodeData{inspector: inspector{m: &member{name: name}}, v: &view{lines: []wire.NodeLine{all}},
 			from: values{texts, expires}, offset: stream}
 		for key := range texts {
 			h.keys = append(h.keys, key)

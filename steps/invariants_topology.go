@@ -65,7 +65,7 @@ func (v *view) contradiction() error {
 				owners[slot] = uint16(i + 1)
 			}
 		}
-		if l.HasFlag("master") && l.SlotCount() > 0 && !(v.c.epochless && l.ConfigEpoch == 0) {
+		if l.HasFlag("master") && l.SlotCount() > 0 && !(v.c.noEpochs && l.ConfigEpoch == 0) {
 			if other := epochs[l.ConfigEpoch]; other != "" {
 				return violated(v.of.name, "%s and %s have the same config epoch %d on node %s", other, name,
 					l.ConfigEpoch, v.of.name)
@@ -82,7 +82,7 @@ func oneOwner(views []*view) error {
 	differ := func(a, b string) bool { return a != b && a != "" && b != "" }
 	for i, v := range views {
 		for _, other := range views[:i] {
-			if !v.knows(other) || !other.knows(v) {
+			if !v.isConnectedTo(other) || !other.isConnectedTo(v) {
 				continue
 			}
 			if slot, found := other.owners().firstWhere(v.owners(), differ); found {

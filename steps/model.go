@@ -10,9 +10,10 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Steps that send random requests, and compare each reply with that of a small model of the data.
+// Models compute the replies to random requests; step_model.go compares a node with them. This file has what the models
+// share.
 
-// model has the data of a few keys.
+// model simulates the commands for a few keys.
 type model interface {
 	// next makes a random request, carries it out, and returns the expected reply as replyText writes it.
 	next(r *rand.Rand) (request []string, reply string)
@@ -56,7 +57,7 @@ func replyText(v wireValue, anyOrder bool) string {
 	return replyArray(items)
 }
 
-// quotedReply treats zero with a sign as zero, since its sign depends on the order of the additions.
+// quotedReply quotes a text. It drops the sign of -0, which depends on the order of additions.
 func quotedReply(text string) string {
 	if text == "-0" {
 		text = "0"
@@ -79,8 +80,8 @@ func replyTexts(texts []string) string {
 	return replyArray(items)
 }
 
-// line makes a request from words and numbers.
-func line(parts ...any) []string {
+// argv builds a request from strings, numbers and slices of strings.
+func argv(parts ...any) []string {
 	var all []string
 	for _, part := range parts {
 		if several, are := part.([]string); are {
@@ -94,7 +95,7 @@ func line(parts ...any) []string {
 
 func oneOf[T any](r *rand.Rand, of ...T) T { return of[r.IntN(len(of))] }
 
-// someOf returns up to most of the words, which may repeat.
+// someOf returns between one and most random words, which may repeat.
 func someOf(r *rand.Rand, most int, of ...string) []string {
 	some := make([]string, 1+r.IntN(most))
 	for i := range some {
@@ -103,8 +104,8 @@ func someOf(r *rand.Rand, most int, of ...string) []string {
 	return some
 }
 
-// from returns a random integer from least to most.
-func from(r *rand.Rand, least, most int) int { return least + r.IntN(most-least+1) }
+// intIn returns a random integer from least to most.
+func intIn(r *rand.Rand, least, most int) int { return least + r.IntN(most-least+1) }
 
 // span converts indexes, which may be negative, to a range of n elements. It is empty if first > last.
 func span(n, first, last int) (int, int) {
@@ -117,8 +118,8 @@ func span(n, first, last int) (int, int) {
 	return max(first, 0), min(last, n-1)
 }
 
-// part returns the elements between two indexes.
-func part[T any](all []T, first, last int) []T {
+// subrange returns the elements between two indexes.
+func subrange[T any](all []T, first, last int) []T {
 	first, last = span(len(all), first, last)
 	if first > last {
 		return nil
@@ -126,19 +127,19 @@ func part[T any](all []T, first, last int) []T {
 	return all[first : last+1]
 }
 
-func count01(is bool) int {
+func boolToInt(is bool) int {
 	if is {
 		return 1
 	}
 	return 0
 }
 
-// limited draws a LIMIT with numbers up to most, and returns its words and the items within it.
-func limited[T any](r *rand.Rand, items []T, most int) ([]string, []T) {
-	skipped, count := from(r, 0, most), from(r, -1, most)
+// randomLimit draws a LIMIT with numbers up to most, and returns its words and the items within it.
+func randomLimit[T any](r *rand.Rand, items []T, most int) ([]string, []T) {
+	skipped, count := intIn(r, 0, most), intIn(r, -1, most)
 	items = items[min(skipped, len(items)):]
 	if count >= 0 {
 		items = items[:min(count, len(items))]
 	}
-	return line("LIMIT", skipped, count), items
+	return argv("LIMIT", skipped, count), items
 }

@@ -8,13 +8,14 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// A model of what one primary knows about its cluster, and of how frames change that. All other nodes are puppets, and
-// no timeout ends meanwhile. model_bus_events.go draws the events, and model_bus_steps.go compares a node with it.
+// A model of one primary's view of its cluster, and of how frames change it. All other nodes are puppets, and no
+// timeout expires. model_bus_events.go draws the events, and model_bus_compare.go compares a node with the model.
 
-// modelSlots change hands, and lie at the ends of bytes and words of a bitmap. The node keeps all other slots.
+// modelSlots are the slots that change owners; the node keeps all others. They are at the byte and word boundaries of
+// the slot bitmap.
 var modelSlots = [...]int{0, 1, 7, 8, 63, 64, 8191, 8192, 16382, 16383}
 
-// Nodes are numbers from 1 on.
+// Nodes are numbered from 1.
 const (
 	nobody     = 0
 	theNode    = 1
@@ -39,7 +40,7 @@ type modelNode struct {
 	epoch    uint64
 
 	suspected, failed bool
-	reports           [modelNodes]bool // who has reported it as failing
+	reports           [modelNodes]bool // the nodes that have reported it as failing
 	rival             bool             // another primary is in its shard
 	votedFor          bool             // one of its replicas got a vote
 }
@@ -97,7 +98,8 @@ func (m *busModel) voters() (all, reachable int) {
 	return all, reachable
 }
 
-// inMajority must always hold, because a node that leaves a minority stays down for some time.
+// inMajority reports whether the node reaches the majority. Events must keep this true, because a node stays down for
+// some time after it was in a minority.
 func (m *busModel) inMajority() bool {
 	all, reachable := m.voters()
 	return reachable > all/2
@@ -115,7 +117,7 @@ type header struct {
 	slots          slotSet
 }
 
-// headerOf returns the header that tells the node nothing new.
+// headerOf returns a header for n that matches the node's current view.
 func (m *busModel) headerOf(n int) header {
 	h := header{primary: m.nodes[n].primary, current: m.current}
 	if h.primary != nobody {
@@ -158,7 +160,7 @@ func (m *busModel) learnClaim(by int, slots slotSet, epoch uint64) {
 	}
 }
 
-// newerOwner returns the first other owner of the slots in a header who has a greater epoch (CLAIM-2, VOTE-5).
+// newerOwner returns the first other owner of the header's slots that has a greater epoch (CLAIM-2, VOTE-5).
 func (m *busModel) newerOwner(from int, h header) int {
 	for i, s := range m.slots {
 		if h.slots[i] && s.owner != nobody && s.owner != from && m.nodes[s.owner].epoch > h.epoch {
@@ -203,7 +205,7 @@ func (m *busModel) learnReport(from, about int, failing bool) (marked bool) {
 	return false
 }
 
-// hasQuorum reports whether the node suspects another together with the majority.
+// hasQuorum reports whether the node and the majority of primaries suspect another node.
 func (m *busModel) hasQuorum(against *modelNode) bool {
 	voters, _ := m.voters()
 	return against.suspected && against.reportCount()+1 > voters/2

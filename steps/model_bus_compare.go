@@ -15,12 +15,12 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// The step that compares a node with busModel.
+// This file runs random events on a node, and compares the node with busModel after each.
 
 const (
-	roundEvents   = 200       // then new puppets replace those that have failed or had their vote
-	endlessMillis = "6000000" // node timeout during a round
-	toldEvents    = 6         // how many of the last events a failure names
+	roundEvents    = 200       // then new puppets replace those that have failed or had their vote
+	endlessMillis  = "6000000" // node timeout during a round
+	reportedEvents = 6         // how many of the last events a failure names
 
 	// A new node was in a minority. With a long node timeout, it takes this long after that to leave the state fail.
 	rejoinDelay = 5 * time.Second
@@ -34,40 +34,40 @@ var modelKeys = sync.OnceValue(func() (keys [len(modelSlots)]string) {
 	return keys
 })
 
-// busTrial runs events on a node and on the model.
-type busTrial struct {
-	w       *World
-	node    *member
-	chance  *rand.Rand
-	model   busModel
-	puppets [modelNodes]*puppet.Puppet
-	hearing *wire.Conn // subscribes to the channel of marks
-	began   time.Time
-	events  []string
+// busModelRun runs events on a node and on the model.
+type busModelRun struct {
+	w          *World
+	node       *member
+	random     *rand.Rand
+	model      busModel
+	puppets    [modelNodes]*puppet.Puppet
+	subscriber *wire.Conn // subscribed to barrierChannel
+	began      time.Time
+	events     []string
 }
 
-// markChannel has the messages that mark a place in a link: what was sent before has arrived when they have. Its slot
-// changes hands, which must not matter.
-func markChannel() string { return modelKeys()[0] }
+// barrierChannel carries barrier messages: once one has arrived, so have all earlier frames on its link. The slot of
+// the channel changes owners, which must not matter.
+func barrierChannel() string { return modelKeys()[0] }
 
 func (w *World) followsBusModel(count int, name string) (err error) {
-	t := &busTrial{w: w, chance: w.chance(), began: time.Now()}
+	t := &busModelRun{w: w, random: w.random(), began: time.Now()}
 	if t.node, err = w.node(name); err != nil {
 		return err
 	}
 	if len(w.cluster.members) != 1 {
-		return nonsense("this step needs a cluster of 1 primary")
+		return invalidStep("this step needs a cluster of 1 primary")
 	}
 	if err := t.begin(); err != nil {
 		return err
 	}
-	defer t.hearing.Close()
+	defer t.subscriber.Close()
 	for round := 1; len(t.events) < count; round++ {
 		if err := t.beginRound(round); err != nil {
 			return err
 		}
 		for range min(roundEvents, count-len(t.events)) {
-			if err := t.try(t.model.next(t.chance)); err != nil {
+			if err := t.checkEvent(t.model.next(t.random)); err != nil {
 				return t.explain(err)
 			}
 		}
@@ -79,24 +79,24 @@ func (w *World) followsBusModel(count int, name string) (err error) {
 }
 
 // explain adds the last events to a failure.
-func (t *busTrial) explain(err error) error {
+func (t *busModelRun) explain(err error) error {
 	if wrong := (*failure)(nil); errors.As(err, &wrong) {
 		wrong.Got += fmt.Sprintf(", at event %d of --seed %d, after: %s", len(t.events), t.w.seed,
-			strings.Join(t.events[max(0, len(t.events)-toldEvents):], "; "))
+			strings.Join(t.events[max(0, len(t.events)-reportedEvents):], "; "))
 	}
 	return err
 }
 
-// begin reads the node's epochs and options into the model, and subscribes to the marks.
-func (t *busTrial) begin() error {
+// begin reads the node's epochs and options into the model, and subscribes to barrierChannel.
+func (t *busModelRun) begin() error {
 	w, m := t.w, &t.model
 	info, err := t.node.info(w.ctx, "CLUSTER", "INFO")
 	if err != nil {
-		return w.silence(t.node, err)
+		return w.noAnswer(t.node, err)
 	}
 	options, err := t.node.ask(w.ctx, "CONFIG", "GET", "cluster-*")
 	if err != nil {
-		return w.silence(t.node, err)
+		return w.noAnswer(t.node, err)
 	}
 	coverage, _ := options.Get("cluster-require-full-coverage")
 	reads, _ := options.Get("cluster-allow-reads-when-down")
@@ -104,21 +104,22 @@ func (t *busTrial) begin() error {
 	m.current = uint64(number(info["cluster_current_epoch"]))
 	m.nodes[theNode] = modelNode{name: t.node.name, id: t.node.id, port: number(t.node.port()), known: true,
 		epoch: uint64(number(info["cluster_my_epoch"]))}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
-	if t.hearing, err = wire.Dial(ctx, t.node.Addr()); err != nil {
-		return w.silence(t.node, err)
+	if t.subscriber, err = wire.Dial(ctx, t.node.Addr()); err != nil {
+		return w.noAnswer(t.node, err)
 	}
-	if _, err = t.hearing.Do(ctx, "SUBSCRIBE", markChannel()); err != nil {
-		t.hearing.Close()
+	if _, err = t.subscriber.Do(ctx, "SUBSCRIBE", barrierChannel()); err != nil {
+		t.subscriber.Close()
 	}
-	return w.silence(t.node, err)
+	return w.noAnswer(t.node, err)
 }
 
-// beginRound lets new puppets join, waits until the node suspects two of them, and stops the time.
-func (t *busTrial) beginRound(round int) error {
+// beginRound joins new puppets, waits until the node suspects two of them, and then raises the node timeout so that it
+// never expires.
+func (t *busModelRun) beginRound(round int) error {
 	w, m := t.w, &t.model
-	m.deal(round)
+	m.assignPuppets(round)
 	for n := firstPeer; n < modelNodes; n++ {
 		if err := w.newPuppet(m.nodes[n].name, m.nodes[n].id); err != nil {
 			return err
@@ -126,7 +127,7 @@ func (t *busTrial) beginRound(round int) error {
 		p := w.bus.puppets[m.nodes[n].name]
 		t.puppets[n], m.nodes[n].port = p, p.Port()
 		p.Say(func(f *bus.Frame) { m.write(m.headerOf(n), f) })
-		if err := w.toBus(p, t.node, bus.Meet, nil); err != nil {
+		if err := w.sendFrame(p, t.node, bus.Meet, nil); err != nil {
 			return err
 		}
 	}
@@ -134,29 +135,30 @@ func (t *busTrial) beginRound(round int) error {
 	for n := range healthy.nodes {
 		healthy.nodes[n].suspected = false
 	}
-	if err := w.within(joinTimeouts, func() error { return t.knows(&healthy) }); err != nil {
+	if err := w.within(joinTimeouts, func() error { return t.checkView(&healthy) }); err != nil {
 		return err
 	}
 	for n := firstPeer; n < modelNodes; n++ {
 		t.puppets[n].Silence(m.nodes[n].suspected)
 	}
-	if err := w.within(joinTimeouts, func() error { return t.knows(m) }); err != nil {
+	if err := w.within(joinTimeouts, func() error { return t.checkView(m) }); err != nil {
 		return err
 	}
-	if err := t.demand([][]string{{"CONFIG", "SET", target.NodeTimeoutOption, endlessMillis}}); err != nil {
+	if err := t.expectOK([][]string{{"CONFIG", "SET", target.NodeTimeoutOption, endlessMillis}}); err != nil {
 		return err
 	}
 	for _, p := range t.puppets[firstPeer:] {
 		p.Silence(true) // a PONG would repeat a claim at a moment that the model does not know
 	}
 	return w.within(joinTimeouts, func() error {
-		_, err := t.framesUpToMark(fmt.Sprint("round ", round))
+		_, err := t.framesUpToBarrier(fmt.Sprint("round ", round))
 		return err
 	})
 }
 
-// deal makes up the puppets of a round: four primaries with two slots each, three replicas and a spare primary.
-func (m *busModel) deal(round int) {
+// assignPuppets sets up the puppets of a round: four primaries with two slots each, three replicas and a primary
+// without slots.
+func (m *busModel) assignPuppets(round int) {
 	for n := firstPeer; n < modelNodes; n++ {
 		digit := [...]string{"0", "f"}[n%2] // the id is less or greater than the node's
 		m.nodes[n] = modelNode{name: fmt.Sprintf("P%d%d", round, n), known: true,
@@ -173,8 +175,8 @@ func (m *busModel) deal(round int) {
 	m.nodes[5].suspected, m.nodes[6].suspected = true, true
 }
 
-// endRound gives the node all slots back, lets it forget the puppets, and lets the time go on.
-func (t *busTrial) endRound() error {
+// endRound makes the node forget the puppets, gives it all slots back, and restores the node timeout.
+func (t *busModelRun) endRound() error {
 	m := &t.model
 	requests := [][]string{{"FLUSHALL"}}
 	for _, failing := range []bool{true, false} { // so that the node stays in the majority
@@ -190,37 +192,37 @@ func (t *busTrial) endRound() error {
 		}
 	}
 	timeout := nodeOptions(t.w.nodeTimeout)[target.NodeTimeoutOption]
-	return t.demand(append(requests, []string{"CONFIG", "SET", target.NodeTimeoutOption, timeout}))
+	return t.expectOK(append(requests, []string{"CONFIG", "SET", target.NodeTimeoutOption, timeout}))
 }
 
-func (t *busTrial) demand(requests [][]string) error {
+func (t *busModelRun) expectOK(requests [][]string) error {
 	for _, request := range requests {
-		if err := t.node.demand(t.w.ctx, request...); err != nil {
-			return t.w.silence(t.node, err)
+		if err := t.node.expectOK(t.w.ctx, request...); err != nil {
+			return t.w.noAnswer(t.node, err)
 		}
 	}
 	return nil
 }
 
-// try carries out an event, and checks what the node sends, knows and answers afterwards.
-func (t *busTrial) try(e *modelEvent) error {
+// checkEvent executes an event, and checks the node's view, replies and frames afterwards.
+func (t *busModelRun) checkEvent(e *modelEvent) error {
 	t.events = append(t.events, e.text)
-	if err := t.carryOut(e); err != nil {
+	if err := t.execute(e); err != nil {
 		return err
 	}
-	if err := t.demand(e.then); err != nil {
+	if err := t.expectOK(e.then); err != nil {
 		return err
 	}
 	w, m := t.w, &t.model
-	if err := w.soon(w.nodeTimeout, func() error { return t.knows(m) }); err != nil {
+	if err := w.pollQuickly(w.nodeTimeout, func() error { return t.checkView(m) }); err != nil {
 		return err
 	}
-	if err := w.soon(w.nodeTimeout+max(0, rejoinDelay-time.Since(t.began)), t.answers); err != nil {
+	if err := w.pollQuickly(w.nodeTimeout+max(0, rejoinDelay-time.Since(t.began)), t.checkReplies); err != nil {
 		return err
 	}
 	var sent [modelNodes][]string
-	err := w.soon(w.nodeTimeout, func() (err error) {
-		sent, err = t.framesUpToMark(itoa(len(t.events)))
+	err := w.pollQuickly(w.nodeTimeout, func() (err error) {
+		sent, err = t.framesUpToBarrier(itoa(len(t.events)))
 		return err
 	})
 	for n := firstPeer; n < modelNodes && err == nil; n++ {
@@ -229,7 +231,7 @@ func (t *busTrial) try(e *modelEvent) error {
 			want = slices.Concat(e.toSender, e.toAll)
 		}
 		// Redis corrects the PING of a replica, and Valkey a request for votes.
-		if n == e.from && (e.kind == bus.VoteRequest || !m.isPrimary(n)) {
+		if n == e.from && (e.frameType == bus.VoteRequest || !m.isPrimary(n)) {
 			sent[n] = slices.DeleteFunc(sent[n], func(s string) bool { return strings.HasPrefix(s, "update") })
 		}
 		if t.puppets[n].Log.Clear(); m.nodes[n].known {
@@ -240,8 +242,8 @@ func (t *busTrial) try(e *modelEvent) error {
 	return err
 }
 
-// carryOut returns when the node has handled an event.
-func (t *busTrial) carryOut(e *modelEvent) error {
+// execute sends an event, and waits until the node has handled it.
+func (t *busModelRun) execute(e *modelEvent) error {
 	w := t.w
 	if e.from == nobody {
 		reply, err := w.client("first").do(t.node, e.request...)
@@ -250,30 +252,30 @@ func (t *busTrial) carryOut(e *modelEvent) error {
 		}
 		return w.checkEqual(t.node.name, replyText(reply, false), e.reply)
 	}
-	p, mark := t.puppets[e.from], "from a puppet"
-	if err := w.toBus(p, t.node, e.kind, e.frame); err != nil {
+	p, barrier := t.puppets[e.from], "from a puppet"
+	if err := w.sendFrame(p, t.node, e.frameType, e.frame); err != nil {
 		return err
 	}
-	err := w.toBus(p, t.node, bus.Publish, func(f *bus.Frame) {
+	err := w.sendFrame(p, t.node, bus.Publish, func(f *bus.Frame) {
 		t.model.write(header{primary: t.model.nodes[e.from].primary}, f)
-		f.Channel, f.Payload = markChannel(), []byte(mark)
+		f.Channel, f.Payload = barrierChannel(), []byte(barrier)
 	})
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	for err == nil {
 		var message wireValue
-		if message, err = t.hearing.Receive(ctx); err != nil {
+		if message, err = t.subscriber.Receive(ctx); err != nil {
 			return w.check(t.node.name, false, err.Error(), "the message that a puppet has published")
 		}
-		if len(message.Items) == 3 && message.Items[2].Text == mark {
+		if len(message.Items) == 3 && message.Items[2].Text == barrier {
 			break
 		}
 	}
 	return err
 }
 
-// knows compares CLUSTER NODES and nodes.conf with a model.
-func (t *busTrial) knows(m *busModel) error {
+// checkView compares CLUSTER NODES and nodes.conf with a model.
+func (t *busModelRun) checkView(m *busModel) error {
 	v, err := t.w.view(t.node)
 	if err != nil {
 		return err
@@ -298,14 +300,14 @@ func (t *busTrial) knows(m *busModel) error {
 	return nil
 }
 
-// linesNotIn shows only those lines that differ.
+// linesNotIn formats the lines that others does not contain.
 func linesNotIn(lines, others []string) string {
 	own := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(others, line) })
 	return "[" + strings.Join(own, "; ") + "]"
 }
 
-// lineText describes what the model knows of a line of CLUSTER NODES.
-func (t *busTrial) lineText(l wire.NodeLine) string {
+// lineText formats the fields of a CLUSTER NODES line that the model covers.
+func (t *busModelRun) lineText(l wire.NodeLine) string {
 	c := t.w.cluster
 	flags := slices.DeleteFunc(slices.Clone(l.Flags), func(f string) bool { return f == "myself" || f == "nofailover" })
 	text := fmt.Sprintf("%s at port %d is %v with slots %v", c.nameOf(l.ID), l.Port, flags, slotSetOf(l.Slots).ranges())
@@ -317,8 +319,8 @@ func (t *busTrial) lineText(l wire.NodeLine) string {
 	return fmt.Sprintf("%s %v and config epoch %d", text, open, l.ConfigEpoch)
 }
 
-// answers compares what clients get with the model.
-func (t *busTrial) answers() error {
+// checkReplies compares what clients get with the model.
+func (t *busModelRun) checkReplies() error {
 	m := &t.model
 	requests, want := [][]string{{"CLUSTER", "INFO"}}, []string{t.infoText(m.info())}
 	for i, s := range m.slots {
@@ -347,7 +349,7 @@ func (t *busTrial) answers() error {
 	return nil
 }
 
-func (*busTrial) infoText(info map[string]string) string {
+func (*busModelRun) infoText(info map[string]string) string {
 	return fmt.Sprintf("cluster_state:%s cluster_size:%s cluster_current_epoch:%s", info["cluster_state"],
 		info["cluster_size"], info["cluster_current_epoch"])
 }
@@ -358,12 +360,12 @@ func (m *busModel) info() map[string]string {
 		"cluster_size": itoa(size), "cluster_current_epoch": fmt.Sprint(m.current)}
 }
 
-// framesUpToMark lets the node publish a mark, and returns the frames that each puppet got before it, without correct
-// pings and pongs. It checks the header of the mark's frame.
-func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err error) {
+// framesUpToBarrier makes the node publish a barrier, and returns the frames that each puppet received before it,
+// except valid pings and pongs. It also checks the header of the barrier's frame.
+func (t *busModelRun) framesUpToBarrier(barrier string) (sent [modelNodes][]string, err error) {
 	m := &t.model
-	if _, err := t.node.ask(t.w.ctx, "PUBLISH", markChannel(), mark); err != nil {
-		return sent, t.w.silence(t.node, err)
+	if _, err := t.node.ask(t.w.ctx, "PUBLISH", barrierChannel(), barrier); err != nil {
+		return sent, t.w.noAnswer(t.node, err)
 	}
 	want := fmt.Sprintf("a message %s, down: %t", m.describe(m.headerOf(theNode)), !m.isUp())
 	for n := firstPeer; n < modelNodes; n++ {
@@ -376,7 +378,7 @@ func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err e
 			case bus.Ping, bus.Pong, bus.Meet:
 				sent[n] = append(sent[n], t.wrongGossip(f)...)
 			case bus.Publish:
-				if string(f.Payload) == mark {
+				if string(f.Payload) == barrier {
 					h := header{epoch: f.ConfigEpoch, current: f.CurrentEpoch, slots: slotSetOf(f.Slots)}
 					got = fmt.Sprintf("a message %s, down: %t", m.describe(h), f.Down)
 				}
@@ -391,8 +393,9 @@ func (t *busTrial) framesUpToMark(mark string) (sent [modelNodes][]string, err e
 	return sent, nil
 }
 
-// wrongGossip describes the entries that are not about a puppet of this round, at its port, with a time in seconds.
-func (t *busTrial) wrongGossip(f *bus.Frame) (wrong []string) {
+// wrongGossip describes the invalid gossip entries. A valid one has the id and port of a current puppet, and a time in
+// seconds.
+func (t *busModelRun) wrongGossip(f *bus.Frame) (wrong []string) {
 	for _, g := range f.Gossip {
 		isAbout := func(n modelNode) bool { return n.id == g.ID && n.port == int(g.Port) && n.port == int(g.BusPort) }
 		age := time.Since(time.Unix(int64(g.PongReceived), 0))
@@ -403,7 +406,7 @@ func (t *busTrial) wrongGossip(f *bus.Frame) (wrong []string) {
 	return wrong
 }
 
-func (t *busTrial) frameText(f *bus.Frame) string {
+func (t *busModelRun) frameText(f *bus.Frame) string {
 	switch f.Type {
 	case bus.Update:
 		return updateText(t.w.cluster.nameOf(f.About), slotSetOf(f.Claim.Slots), f.Claim.ConfigEpoch)

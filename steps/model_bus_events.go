@@ -14,9 +14,9 @@ import (
 type modelEvent struct {
 	text string
 
-	from  int // nobody for a request
-	kind  bus.Type
-	frame func(*bus.Frame)
+	from      int // nobody for a request
+	frameType bus.Type
+	frame     func(*bus.Frame)
 
 	request []string
 	reply   string // as replyText writes it
@@ -26,7 +26,7 @@ type modelEvent struct {
 	toSender, toAll []string // frames that the node sends because of it
 }
 
-// eventMakers change the model and return the event, or nil if they have drawn one that is not possible.
+// eventMakers change the model and return the event, or nil if the drawn event is impossible.
 var eventMakers = []func(*busModel, *rand.Rand) *modelEvent{
 	(*busModel).drawClaim, (*busModel).drawClaim, (*busModel).drawRole, (*busModel).drawUpdate,
 	(*busModel).drawGossip, (*busModel).drawGossip, (*busModel).drawVoteRequest, (*busModel).drawVoteRequest,
@@ -38,7 +38,7 @@ var eventMakers = []func(*busModel, *rand.Rand) *modelEvent{
 func (m *busModel) next(r *rand.Rand) *modelEvent {
 	for {
 		after := *m
-		if e := eventMakers[r.IntN(len(eventMakers))](&after, r); e != nil && after.isUndisputed() {
+		if e := eventMakers[r.IntN(len(eventMakers))](&after, r); e != nil && after.isSameInAllReleases() {
 			*m = after
 			e.then = m.closeLost()
 			return e
@@ -57,8 +57,8 @@ func (m *busModel) closeLost() (requests [][]string) {
 	return requests
 }
 
-// isUndisputed reports whether all releases behave alike from here on.
-func (m *busModel) isUndisputed() bool {
+// isSameInAllReleases reports whether all releases behave alike from here on.
+func (m *busModel) isSameInAllReleases() bool {
 	for _, n := range m.nodes {
 		if n.known && m.hasQuorum(&n) { // since the cluster has shrunk: releases notice that at different times
 			return false
@@ -87,7 +87,7 @@ func (m *busModel) drawPeer(r *rand.Rand) int {
 	}
 }
 
-// drawEpoch returns an epoch next to one that the node knows.
+// drawEpoch returns an epoch that differs by at most one from one that the node knows.
 func (m *busModel) drawEpoch(r *rand.Rand) uint64 {
 	near := [...]uint64{m.current, m.nodes[theNode].epoch, m.nodes[m.drawPeer(r)].epoch}[r.IntN(3)]
 	return max(near+uint64(r.IntN(3)), 1) - 1
@@ -104,9 +104,10 @@ func (m *busModel) drawMore(r *rand.Rand, slots slotSet) slotSet {
 }
 
 // frameEvent makes the event for a frame. Call it before the model changes.
-func (m *busModel) frameEvent(from int, kind bus.Type, h header, about string, fill func(*bus.Frame)) *modelEvent {
+func (m *busModel) frameEvent(from int, frameType bus.Type, h header, about string, fill func(*bus.Frame)) *modelEvent {
 	return &modelEvent{
-		text: fmt.Sprintf("%s sends %s%s %s", m.nodes[from].name, kind, about, m.describe(h)), from: from, kind: kind,
+		text: fmt.Sprintf("%s sends %s%s %s", m.nodes[from].name, frameType, about, m.describe(h)),
+		from: from, frameType: frameType,
 		frame: func(f *bus.Frame) { m.write(h, f); fill(f) },
 	}
 }
@@ -118,7 +119,7 @@ func (m *busModel) ping(from int, h header) *modelEvent {
 	return e
 }
 
-// drawClaim is a PING with more slots and any epoch. A replica passes on what its primary may have claimed once.
+// drawClaim draws a PING with more slots and any epoch. A replica repeats a possible earlier claim of its primary.
 func (m *busModel) drawClaim(r *rand.Rand) *modelEvent {
 	from := m.drawPeer(r)
 	h := m.headerOf(from)
@@ -166,7 +167,7 @@ func (m *busModel) drawUpdate(r *rand.Rand) *modelEvent {
 	return e
 }
 
-// drawGossip is a PING that reports on a node, with a wrong address if that has to be ignored.
+// drawGossip draws a PING with gossip about a node. The address is wrong wherever the node must ignore it.
 func (m *busModel) drawGossip(r *rand.Rand) *modelEvent {
 	from, about := m.drawPeer(r), m.drawPeer(r)
 	if from == about || m.isPrimary(from) && !m.hasSlots(from) {
@@ -216,7 +217,7 @@ func (m *busModel) drawVoteRequest(r *rand.Rand) *modelEvent {
 	return e
 }
 
-// drawFailure is a FAIL, or now and then CLUSTER FORGET of a failed node.
+// drawFailure draws a FAIL, or sometimes CLUSTER FORGET of a failed node.
 func (m *busModel) drawFailure(r *rand.Rand) *modelEvent {
 	from, about := m.drawPeer(r), m.drawPeer(r)
 	n := &m.nodes[about]
@@ -245,11 +246,11 @@ func (m *busModel) forget(n int) *modelEvent {
 			}
 		}
 	}
-	return m.order(replyOK, n, "CLUSTER", "FORGET")
+	return m.adminEvent(replyOK, n, "CLUSTER", "FORGET")
 }
 
-// order makes the event for a request, which ends with the id of a node unless that is nobody.
-func (m *busModel) order(reply string, n int, words ...string) *modelEvent {
+// adminEvent returns the event for a request. It appends the id of n, unless n is nobody.
+func (m *busModel) adminEvent(reply string, n int, words ...string) *modelEvent {
 	e := &modelEvent{text: commandText(words), request: words, reply: reply}
 	if n != nobody {
 		e.text, e.request = e.text+" with the id of "+m.nodes[n].name, append(slices.Clip(words), m.nodes[n].id)
@@ -257,7 +258,7 @@ func (m *busModel) order(reply string, n int, words ...string) *modelEvent {
 	return e
 }
 
-// drawOpening is SETSLOT MIGRATING, IMPORTING or STABLE.
+// drawOpening draws a SETSLOT MIGRATING, IMPORTING or STABLE.
 func (m *busModel) drawOpening(r *rand.Rand) *modelEvent {
 	i, other := r.IntN(len(m.slots)), m.drawPeer(r)
 	s, reply := &m.slots[i], replyOK
@@ -277,24 +278,24 @@ func (m *busModel) drawOpening(r *rand.Rand) *modelEvent {
 	default:
 		other, s.importingFrom = s.owner, s.owner
 	}
-	return m.order(reply, other, "CLUSTER", "SETSLOT", itoa(modelSlots[i]), action)
+	return m.adminEvent(reply, other, "CLUSTER", "SETSLOT", itoa(modelSlots[i]), action)
 }
 
-// drawAssignment is ADDSLOTS, DELSLOTS or SETSLOT NODE.
+// drawAssignment draws an ADDSLOTS, DELSLOTS or SETSLOT NODE.
 func (m *busModel) drawAssignment(r *rand.Rand) *modelEvent {
 	i, to := r.IntN(len(m.slots)), [...]int{theNode, m.drawPeer(r)}[r.IntN(2)]
 	s, slot := &m.slots[i], itoa(modelSlots[i])
 	switch {
 	case s.owner == nobody:
 		s.owner = theNode
-		return m.order(replyOK, nobody, "CLUSTER", "ADDSLOTS", slot)
+		return m.adminEvent(replyOK, nobody, "CLUSTER", "ADDSLOTS", slot)
 	case r.IntN(8) == 0:
-		return m.order(replyError, nobody, "CLUSTER", "ADDSLOTS", slot)
+		return m.adminEvent(replyError, nobody, "CLUSTER", "ADDSLOTS", slot)
 	case r.IntN(8) == 0 && !s.hasKey && !s.isOpen():
 		s.owner = nobody
-		return m.order(replyOK, nobody, "CLUSTER", "DELSLOTS", slot)
+		return m.adminEvent(replyOK, nobody, "CLUSTER", "DELSLOTS", slot)
 	case !m.isPrimary(to) || s.hasKey && to != theNode:
-		return m.order(replyError, to, "CLUSTER", "SETSLOT", slot, "NODE")
+		return m.adminEvent(replyError, to, "CLUSTER", "SETSLOT", slot, "NODE")
 	}
 	if s.owner = to; !s.hasKey {
 		s.migratingTo = nobody
@@ -303,7 +304,7 @@ func (m *busModel) drawAssignment(r *rand.Rand) *modelEvent {
 		s.importingFrom = nobody
 		m.bump()
 	}
-	return m.order(replyOK, to, "CLUSTER", "SETSLOT", slot, "NODE")
+	return m.adminEvent(replyOK, to, "CLUSTER", "SETSLOT", slot, "NODE")
 }
 
 // drawKey creates or deletes the key of a slot.
@@ -314,13 +315,13 @@ func (m *busModel) drawKey(r *rand.Rand) *modelEvent {
 	case s.owner != theNode && r.IntN(4) > 0:
 		return nil
 	case s.owner != theNode || !m.isUp() || !s.hasKey && s.isOpen():
-		return m.order(replyError, nobody, "SET", key, "x")
+		return m.adminEvent(replyError, nobody, "SET", key, "x")
 	case s.hasKey && r.IntN(4) == 0:
 		s.hasKey = false
-		return m.order("1", nobody, "DEL", key)
+		return m.adminEvent("1", nobody, "DEL", key)
 	}
 	s.hasKey = true
-	return m.order(replyOK, nobody, "SET", key, "x")
+	return m.adminEvent(replyOK, nobody, "SET", key, "x")
 }
 
 func (m *busModel) drawBump(r *rand.Rand) *modelEvent {
@@ -331,5 +332,5 @@ func (m *busModel) drawBump(r *rand.Rand) *modelEvent {
 	if m.bump() {
 		word = "BUMPED"
 	}
-	return m.order(fmt.Sprintf("%s %d", word, m.nodes[theNode].epoch), nobody, "CLUSTER", "BUMPEPOCH")
+	return m.adminEvent(fmt.Sprintf("%s %d", word, m.nodes[theNode].epoch), nobody, "CLUSTER", "BUMPEPOCH")
 }

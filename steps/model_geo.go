@@ -29,7 +29,7 @@ func (w *World) findsPlaces(count int, name string) error {
 	if err != nil {
 		return err
 	}
-	r := w.chance()
+	r := w.random()
 	for _, region := range []place{{"", 13.4, 38.1}, {"", -70, -33}, {"", 0.01, 0.01}, {"", 20, 70}} {
 		key := fmt.Sprintf("{%s}%v", tag, region.lon)
 		places, err := w.addPlaces(r, m, key, region)
@@ -55,11 +55,11 @@ func (w *World) findsPlaces(count int, name string) error {
 
 // addPlaces returns the places with the coordinates that the node has rounded.
 func (w *World) addPlaces(r *rand.Rand, m *member, key string, region place) (places []place, err error) {
-	add, ask := line("GEOADD", key), line("GEOPOS", key)
+	add, ask := argv("GEOADD", key), argv("GEOPOS", key)
 	for i := range 60 {
 		spread := math.Pow(10, -float64(i%5)) * 3
 		lon, lat := region.lon+spread*(r.Float64()-0.5), region.lat+spread*(r.Float64()-0.5)
-		add = append(add, line(lon, lat, "p"+itoa(i))...)
+		add = append(add, argv(lon, lat, "p"+itoa(i))...)
 		ask = append(ask, "p"+itoa(i))
 	}
 	replies, err := w.client("first").pipeline(m, add, ask)
@@ -80,22 +80,22 @@ func (w *World) addPlaces(r *rand.Rand, m *member, key string, region place) (pl
 // searchPlaces returns a random GEOSEARCH and the members that it finds, in order.
 func searchPlaces(r *rand.Rand, key string, places []place) ([]string, string) {
 	center := oneOf(r, places...)
-	request := line("GEOSEARCH", key, "FROMMEMBER", center.name)
+	request := argv("GEOSEARCH", key, "FROMMEMBER", center.name)
 	if r.IntN(2) == 0 {
 		center.lon, center.lat = center.lon+r.Float64()/100, center.lat-r.Float64()/100
-		request = line("GEOSEARCH", key, "FROMLONLAT", center.lon, center.lat)
+		request = argv("GEOSEARCH", key, "FROMLONLAT", center.lon, center.lat)
 	}
 	far := func(p place) float64 { return center.distance(p) }
 	var within func(p place) bool
 	if r.IntN(2) == 0 {
-		radius := between(r, places, far)
-		request = append(request, line("BYRADIUS", radius, "m")...)
+		radius := randomBoundary(r, places, far)
+		request = append(request, argv("BYRADIUS", radius, "m")...)
 		within = func(p place) bool { return far(p) <= radius }
 	} else {
 		wide := func(p place) float64 { return place{"", center.lon, p.lat}.distance(p) }
 		high := func(p place) float64 { return place{"", p.lon, center.lat}.distance(p) }
-		width, height := between(r, places, wide), between(r, places, high)
-		request = append(request, line("BYBOX", 2*width, 2*height, "m")...)
+		width, height := randomBoundary(r, places, wide), randomBoundary(r, places, high)
+		request = append(request, argv("BYBOX", 2*width, 2*height, "m")...)
 		within = func(p place) bool { return wide(p) <= width && high(p) <= height }
 	}
 	found := slices.DeleteFunc(slices.Clone(places), func(p place) bool { return !within(p) })
@@ -107,8 +107,8 @@ func searchPlaces(r *rand.Rand, key string, places []place) ([]string, string) {
 		request = append(request, "ASC")
 	}
 	if r.IntN(3) == 0 {
-		most := from(r, 1, 9)
-		request, found = append(request, line("COUNT", most)...), found[:min(most, len(found))]
+		most := intIn(r, 1, 9)
+		request, found = append(request, argv("COUNT", most)...), found[:min(most, len(found))]
 	}
 	var names []string
 	for _, p := range found {
@@ -117,8 +117,8 @@ func searchPlaces(r *rand.Rand, key string, places []place) ([]string, string) {
 	return request, replyTexts(names)
 }
 
-// between returns a number that is not close to any place's.
-func between(r *rand.Rand, places []place, of func(place) float64) float64 {
+// randomBoundary returns a random distance that is not close to that of any place.
+func randomBoundary(r *rand.Rand, places []place, of func(place) float64) float64 {
 	var all []float64
 	for _, p := range places {
 		all = append(all, of(p))

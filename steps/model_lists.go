@@ -11,7 +11,7 @@ var longWord = strings.Repeat("long", 20)
 
 var modelWords = []string{"a", "b", "c", "1", "2", "10", longWord}
 
-// listModel knows the commands for lists, and SORT.
+// listModel simulates the commands for lists, and SORT.
 type listModel struct {
 	keys []string
 	data map[string][]string
@@ -30,7 +30,7 @@ func (m *listModel) next(r *rand.Rand) ([]string, string) {
 	switch r.IntN(12) {
 	case 0, 1, 2:
 		how, words := oneOf(r, "LPUSH", "RPUSH", "RPUSH", "LPUSHX", "RPUSHX"), someOf(r, 5, modelWords...)
-		request := line(how, key, words)
+		request := argv(how, key, words)
 		if len(v) == 0 && how[len(how)-1] == 'X' {
 			return request, "0"
 		}
@@ -44,34 +44,34 @@ func (m *listModel) next(r *rand.Rand) ([]string, string) {
 	case 3:
 		return m.pop(r, key, v)
 	case 4:
-		i := from(r, -12, 12)
-		if found := part(v, i, i); len(found) == 1 && i >= -len(v) {
-			return line("LINDEX", key, i), quotedReply(found[0])
+		i := intIn(r, -12, 12)
+		if found := subrange(v, i, i); len(found) == 1 && i >= -len(v) {
+			return argv("LINDEX", key, i), quotedReply(found[0])
 		}
-		return line("LINDEX", key, i), replyNull
+		return argv("LINDEX", key, i), replyNull
 	case 5:
-		i := from(r, -9, 9)
+		i := intIn(r, -9, 9)
 		at := i
 		if i < 0 {
 			at += len(v)
 		}
 		if at < 0 || at >= len(v) {
-			return line("LSET", key, i, word), replyError
+			return argv("LSET", key, i, word), replyError
 		}
 		v[at] = word
-		return line("LSET", key, i, word), replyOK
+		return argv("LSET", key, i, word), replyOK
 	case 6:
-		first, last := from(r, -12, 12), from(r, -12, 12)
-		return line("LRANGE", key, first, last), replyTexts(part(v, first, last))
+		first, last := intIn(r, -12, 12), intIn(r, -12, 12)
+		return argv("LRANGE", key, first, last), replyTexts(subrange(v, first, last))
 	case 7:
-		first, last := from(r, -15, 4), from(r, -4, 15)
-		m.put(key, part(v, first, last))
-		return line("LTRIM", key, first, last), replyOK
+		first, last := intIn(r, -15, 4), intIn(r, -4, 15)
+		m.put(key, subrange(v, first, last))
+		return argv("LTRIM", key, first, last), replyOK
 	case 8:
 		return m.remove(r, key, word, v)
 	case 9:
-		pivot, after := oneOf(r, modelWords...), from(r, 0, 1)
-		request := line("LINSERT", key, []string{"BEFORE", "AFTER"}[after], pivot, word)
+		pivot, after := oneOf(r, modelWords...), intIn(r, 0, 1)
+		request := argv("LINSERT", key, []string{"BEFORE", "AFTER"}[after], pivot, word)
 		at := slices.Index(v, pivot)
 		switch {
 		case len(v) == 0:
@@ -91,10 +91,10 @@ func (m *listModel) next(r *rand.Rand) ([]string, string) {
 }
 
 func (m *listModel) pop(r *rand.Rand, key string, v []string) ([]string, string) {
-	left, count := r.IntN(2) == 0, from(r, -1, 4)
-	request, most := line("RPOP", key), max(count, 0)
+	left, count := r.IntN(2) == 0, intIn(r, -1, 4)
+	request, most := argv("RPOP", key), max(count, 0)
 	if left {
-		request = line("LPOP", key)
+		request = argv("LPOP", key)
 	}
 	if count < 0 {
 		most = 1
@@ -118,7 +118,7 @@ func (m *listModel) pop(r *rand.Rand, key string, v []string) ([]string, string)
 }
 
 func (m *listModel) remove(r *rand.Rand, key, word string, v []string) ([]string, string) {
-	count := from(r, -3, 3)
+	count := intIn(r, -3, 3)
 	rest, removed := slices.Clone(v), 0
 	if count < 0 {
 		slices.Reverse(rest)
@@ -134,12 +134,12 @@ func (m *listModel) remove(r *rand.Rand, key, word string, v []string) ([]string
 		slices.Reverse(rest)
 	}
 	m.put(key, rest)
-	return line("LREM", key, count, word), itoa(removed)
+	return argv("LREM", key, count, word), itoa(removed)
 }
 
 func (m *listModel) find(r *rand.Rand, key, word string, v []string) ([]string, string) {
-	rank, count, most := oneOf(r, 1, 1, 2, 3, -1, -2), from(r, -1, 3), from(r, 0, 6)
-	request := line("LPOS", key, word, "RANK", rank, "MAXLEN", most)
+	rank, count, most := oneOf(r, 1, 1, 2, 3, -1, -2), intIn(r, -1, 3), intIn(r, 0, 6)
+	request := argv("LPOS", key, word, "RANK", rank, "MAXLEN", most)
 	var found []string
 	matches := 0
 	for i := range v {
@@ -167,7 +167,7 @@ func (m *listModel) find(r *rand.Rand, key, word string, v []string) ([]string, 
 
 func (m *listModel) move(r *rand.Rand, key string, v []string) ([]string, string) {
 	to, takes, puts := oneOf(r, m.keys...), oneOf(r, "LEFT", "RIGHT"), oneOf(r, "LEFT", "RIGHT")
-	request := line("LMOVE", key, to, takes, puts)
+	request := argv("LMOVE", key, to, takes, puts)
 	if len(v) == 0 {
 		return request, replyNull
 	}
@@ -185,7 +185,7 @@ func (m *listModel) move(r *rand.Rand, key string, v []string) ([]string, string
 }
 
 func (m *listModel) sort(r *rand.Rand, key string, v []string) ([]string, string) {
-	request, sorted := line("SORT", key, "ALPHA"), slices.Clone(v)
+	request, sorted := argv("SORT", key, "ALPHA"), slices.Clone(v)
 	slices.Sort(sorted)
 	if r.IntN(2) == 0 {
 		request = append(request, "DESC")
@@ -193,7 +193,7 @@ func (m *listModel) sort(r *rand.Rand, key string, v []string) ([]string, string
 	}
 	if r.IntN(2) == 0 {
 		var limit []string
-		limit, sorted = limited(r, sorted, 5)
+		limit, sorted = randomLimit(r, sorted, 5)
 		request = append(request, limit...)
 	}
 	if r.IntN(3) > 0 {

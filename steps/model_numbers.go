@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// numberModel knows INCR and its relatives, near the limits and with texts that look like numbers.
+// numberModel simulates INCR and its relatives, near the limits and with texts that look like numbers.
 type numberModel struct {
 	keys []string
 	data map[string]string
@@ -19,19 +19,19 @@ func (m *numberModel) next(r *rand.Rand) ([]string, string) {
 		m.data[key] = oneOf(r, "0", "-1", "9223372036854775807", "-9223372036854775808", "9223372036854775800",
 			"-9223372036854775800", "9223372036854775808", "-0", "+1", "01", " 1", "1 ", "", "1.0", "1e3", "x", "0x10",
 			"7")
-		return line("SET", key, m.data[key]), replyOK
+		return argv("SET", key, m.data[key]), replyOK
 	}
 	now, err := strconv.ParseInt(v, 10, 64)
 	isNumber := !is || err == nil && strconv.FormatInt(now, 10) == v
 	by := oneOf[int64](r, 1, 7, -7, 1<<62, -1<<62, 1<<63-1, -1<<63)
-	request, change := line("INCRBY", key, by), big.NewInt(by)
+	request, change := argv("INCRBY", key, by), big.NewInt(by)
 	switch r.IntN(4) {
 	case 0:
-		request, change = line("INCR", key), big.NewInt(1)
+		request, change = argv("INCR", key), big.NewInt(1)
 	case 1:
-		request, change = line("DECR", key), big.NewInt(-1)
+		request, change = argv("DECR", key), big.NewInt(-1)
 	case 2:
-		request, change = line("DECRBY", key, by), new(big.Int).Neg(change)
+		request, change = argv("DECRBY", key, by), new(big.Int).Neg(change)
 		if by == -1<<63 {
 			return request, replyError
 		}

@@ -7,27 +7,27 @@ import (
 	"strings"
 )
 
-// routeModel is what a node knows of a client and of its own slots when it decides whether to redirect a request.
+// routeModel holds the state of a client and of a node's slots that decides whether a request is redirected.
 type routeModel struct {
-	replica bool
-	strict  bool // MULTI and WATCH in a transaction make EXEC fail, as in Valkey 9
-	late    bool // only EXEC looks whether the keys of a transaction exist, as in Valkey 9
-	empties bool // a command that fails empties the queue, so that EXEC is not redirected by it, as in Valkey 9
-	keys    []routeKey
-	data    map[string]string
-	open    map[string]bool // by place: whether the slot is migrating or importing
+	replica      bool
+	strict       bool // MULTI and WATCH in a transaction make EXEC fail, as in Valkey 9
+	checksAtExec bool // only EXEC checks whether the keys of a transaction exist, as in Valkey 9
+	clearsQueue  bool // a command that fails empties the queue, so that EXEC is not redirected by it, as in Valkey 9
+	keys         []routeKey
+	data         map[string]string
+	open         map[string]bool // by place: whether the slot is migrating or importing
 
-	multi, aborted, touched, asking, readonly bool
-	watched                                   []string
-	queue                                     []routeCall
+	multi, aborted, dirty, asking, readonly bool
+	watched                                 []string
+	queue                                   []routeCall
 }
 
 // routeKey is a key of one of four slots.
 type routeKey struct {
 	name  string
 	place string // ours, leaving, arriving or theirs
-	moved string // the error MOVED to the owner
-	ask   string // the error ASK to the other node of a slot that is leaving
+	moved string // the MOVED reply
+	ask   string // the ASK reply for a migrating slot
 }
 
 // routeCall is a command, and what it does if it is not redirected.
@@ -40,7 +40,8 @@ type routeCall struct {
 
 const replyTryAgain, replyCrossSlot, replyAbort = "TRYAGAIN", "CROSSSLOT", "EXECABORT"
 
-// redirection returns the error for commands that are run together, or "". queued: they are only queued.
+// redirection returns the error for commands that run together, or "". With queued, they are only added to a
+// transaction.
 func (m *routeModel) redirection(queued bool, calls ...routeCall) string {
 	var first *routeKey
 	several, missing, existing, writes := false, 0, 0, false
@@ -55,7 +56,7 @@ func (m *routeModel) redirection(queued bool, calls ...routeCall) string {
 			}
 			several = several || first.name != key.name
 			switch _, is := m.data[key.name]; {
-			case queued && m.late:
+			case queued && m.checksAtExec:
 			case is:
 				existing++
 			default:
@@ -108,39 +109,39 @@ func (m *routeModel) command(r *rand.Rand) routeCall {
 	text := itoa(r.IntN(100))
 	switch r.IntN(14) {
 	case 0, 1:
-		return routeCall{line("PING"), nil, false, func() string { return "PONG" }}
+		return routeCall{argv("PING"), nil, false, func() string { return "PONG" }}
 	case 2, 3:
-		return routeCall{line("GET", a), one, false, func() string { return value(a) }}
+		return routeCall{argv("GET", a), one, false, func() string { return value(a) }}
 	case 4, 5:
-		return routeCall{line("SET", a, text), one, true, func() string { m.write(a, text); return replyOK }}
+		return routeCall{argv("SET", a, text), one, true, func() string { m.write(a, text); return replyOK }}
 	case 6:
-		return routeCall{line("MGET", a, b), two, false,
+		return routeCall{argv("MGET", a, b), two, false,
 			func() string { return replyArray([]string{value(a), value(b)}) }}
 	case 7:
-		return routeCall{line("MSET", a, text, b, text), two, true, func() string {
+		return routeCall{argv("MSET", a, text, b, text), two, true, func() string {
 			m.write(a, text)
 			m.write(b, text)
 			return replyOK
 		}}
 	case 8:
-		return routeCall{line("DEL", a), one, true, func() string {
+		return routeCall{argv("DEL", a), one, true, func() string {
 			_, is := m.data[a]
 			if is {
 				m.write(a, "")
 				delete(m.data, a)
 			}
-			return itoa(count01(is))
+			return itoa(boolToInt(is))
 		}}
 	case 9:
-		return routeCall{line("EVAL", "return redis.call('GET', KEYS[1])", 2, a, b), two, false, script}
+		return routeCall{argv("EVAL", "return redis.call('GET', KEYS[1])", 2, a, b), two, false, script}
 	case 10:
-		return routeCall{line("FCALL", "route_read", 1, a, b), one, false, script}
+		return routeCall{argv("FCALL", "route_read", 1, a, b), one, false, script}
 	case 11:
-		return routeCall{line("FCALL", "route_write", 1, a), one, true, script}
+		return routeCall{argv("FCALL", "route_write", 1, a), one, true, script}
 	case 12:
-		return routeCall{line("READONLY"), nil, false, func() string { m.readonly = true; return replyOK }}
+		return routeCall{argv("READONLY"), nil, false, func() string { m.readonly = true; return replyOK }}
 	}
-	return routeCall{line("READWRITE"), nil, false, func() string { m.readonly = false; return replyOK }}
+	return routeCall{argv("READWRITE"), nil, false, func() string { m.readonly = false; return replyOK }}
 }
 
 const routeLibrary = "#!lua name=routes\n" +
@@ -150,7 +151,7 @@ const routeLibrary = "#!lua name=routes\n" +
 
 func (m *routeModel) write(key, value string) {
 	m.data[key] = value
-	m.touched = m.touched || slices.Contains(m.watched, key)
+	m.dirty = m.dirty || slices.Contains(m.watched, key)
 }
 
 // next makes a random request, and returns the expected reply.
@@ -163,24 +164,24 @@ func (m *routeModel) next(r *rand.Rand) ([]string, string) {
 			if m.strict {
 				m.abort()
 			}
-			return line("MULTI"), replyError
+			return argv("MULTI"), replyError
 		}
 		m.multi = true
-		return line("MULTI"), replyOK
+		return argv("MULTI"), replyOK
 	case 2, 3:
-		return line("EXEC"), m.exec()
+		return argv("EXEC"), m.exec()
 	case 4:
 		if r.IntN(3) > 0 {
 			break
 		}
 		if !m.multi {
-			return line("DISCARD"), replyError
+			return argv("DISCARD"), replyError
 		}
 		m.forget()
-		return line("DISCARD"), replyOK
+		return argv("DISCARD"), replyOK
 	case 5:
 		key := oneOf(r, m.keys...)
-		request := line("WATCH", key.name)
+		request := argv("WATCH", key.name)
 		if m.multi && m.strict {
 			m.abort()
 			return request, replyError
@@ -195,7 +196,7 @@ func (m *routeModel) next(r *rand.Rand) ([]string, string) {
 		m.watched = append(m.watched, key.name)
 		return request, replyOK
 	case 6, 7:
-		call := routeCall{line("ASKING"), nil, false, func() string { m.asking = true; return replyOK }}
+		call := routeCall{argv("ASKING"), nil, false, func() string { m.asking = true; return replyOK }}
 		if m.multi {
 			return call.args, m.enqueue(call)
 		}
@@ -215,14 +216,14 @@ func (m *routeModel) next(r *rand.Rand) ([]string, string) {
 
 // abort makes EXEC fail, if there is a transaction.
 func (m *routeModel) abort() {
-	if m.aborted = m.multi; m.multi && m.empties {
+	if m.aborted = m.multi; m.multi && m.clearsQueue {
 		m.queue = nil
 	}
 }
 
 // enqueue adds a command to the transaction, unless EXEC will fail anyway.
 func (m *routeModel) enqueue(call routeCall) string {
-	if !m.aborted && !m.touched {
+	if !m.aborted && !m.dirty {
 		m.queue = append(m.queue, call)
 	}
 	return "QUEUED"
@@ -233,14 +234,14 @@ func (m *routeModel) exec() string {
 	if !m.multi {
 		return replyError
 	}
-	queue, aborted, touched, to := m.queue, m.aborted, m.touched, m.redirection(false, m.queue...)
+	queue, aborted, dirty, to := m.queue, m.aborted, m.dirty, m.redirection(false, m.queue...)
 	m.forget()
 	switch {
 	case to != "":
 		return to
 	case aborted:
 		return replyAbort
-	case touched:
+	case dirty:
 		return replyNull
 	}
 	var replies []string
@@ -252,10 +253,10 @@ func (m *routeModel) exec() string {
 
 // forget ends a transaction and its watches.
 func (m *routeModel) forget() {
-	m.multi, m.aborted, m.touched, m.watched, m.queue = false, false, false, nil, nil
+	m.multi, m.aborted, m.dirty, m.watched, m.queue = false, false, false, nil, nil
 }
 
-// routeReply is replyText, with redirections as they are, and other errors of the cluster by their first word.
+// routeReply formats a reply like replyText, but keeps redirections, and the code of other cluster errors.
 func routeReply(v wireValue) string {
 	if v.IsError() {
 		switch code, _, _ := strings.Cut(v.Text, " "); code {
@@ -268,23 +269,23 @@ func routeReply(v wireValue) string {
 	return replyText(v, false)
 }
 
-// redirectsLikeModel sends random requests to a node that has one slot, loses one and gets one, while these two open
-// and close. A replica only has the first.
+// redirectsLikeModel sends random requests to a node with a stable, a migrating and an importing slot, and opens and
+// closes the last two at random. A replica has only the stable slot.
 func (w *World) redirectsLikeModel(count int, name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	now, opens, err := w.routesOf(m)
+	state, opens, err := w.routesOf(m)
 	if err != nil {
 		return err
 	}
-	r, other := w.chance(), w.client("other")
+	r, other := w.random(), w.client("other")
 	var sent []string // the last requests
 	for done := 0; done < count; {
 		requests, want := make([][]string, 1+r.IntN(40)), []string{}
 		for i := range requests {
-			request, reply := now.next(r)
+			request, reply := state.next(r)
 			requests[i], want = request, append(want, reply)
 		}
 		replies, err := w.client("first").pipeline(m, requests...)
@@ -299,13 +300,13 @@ func (w *World) redirectsLikeModel(count int, name string) error {
 			}
 			w.checks++
 		}
-		if now.replica {
+		if state.replica {
 			continue
 		}
 		place := oneOf(r, "leaving", "arriving")
 		request := opens[place]
-		if now.open[place] = !now.open[place]; !now.open[place] {
-			request = line(request[:3], "STABLE")
+		if state.open[place] = !state.open[place]; !state.open[place] {
+			request = argv(request[:3], "STABLE")
 		}
 		reply, err := other.do(m, request...)
 		if err == nil {
@@ -316,7 +317,7 @@ func (w *World) redirectsLikeModel(count int, name string) error {
 		}
 		sent = append(sent, strings.Join(request, " "))
 	}
-	return w.closeRoutes(m, now, opens)
+	return w.closeRoutes(m, state, opens)
 }
 
 // routesOf returns the model of a node, and the requests that open its two slots.
@@ -326,7 +327,7 @@ func (w *World) routesOf(m *member) (*routeModel, map[string][]string, error) {
 		return nil, nil, err
 	}
 	self, _ := v.line(m.name)
-	now := &routeModel{replica: self.HasFlag("slave"), data: map[string]string{}, open: map[string]bool{}}
+	state := &routeModel{replica: self.HasFlag("slave"), data: map[string]string{}, open: map[string]bool{}}
 	opens := map[string][]string{}
 	primary, others := m.name, []string{}
 	for _, line := range v.lines {
@@ -345,9 +346,9 @@ func (w *World) routesOf(m *member) (*routeModel, map[string][]string, error) {
 		}
 		ask, err := w.resolve(fmt.Sprintf("ASK %d <%s.addr>", slot, goes))
 		for _, end := range []string{"1", "2"} {
-			now.keys = append(now.keys, routeKey{"{" + keyOfSlot(slot) + "}" + end, place, moved, ask})
+			state.keys = append(state.keys, routeKey{"{" + keyOfSlot(slot) + "}" + end, place, moved, ask})
 		}
-		opens[place] = line("CLUSTER", "SETSLOT", slot, map[string]string{"leaving": "MIGRATING",
+		opens[place] = argv("CLUSTER", "SETSLOT", slot, map[string]string{"leaving": "MIGRATING",
 			"arriving": "IMPORTING"}[place], w.cluster.member(goes).id)
 		return err
 	}
@@ -356,10 +357,10 @@ func (w *World) routesOf(m *member) (*routeModel, map[string][]string, error) {
 		return line.Slots[0].From + i
 	}
 	err = add("ours", slotOf(primary, 1), primary, primary)
-	if err == nil && !now.replica {
+	if err == nil && !state.replica {
 		err = add("leaving", slotOf(primary, 2), primary, others[0])
 	}
-	if err == nil && !now.replica {
+	if err == nil && !state.replica {
 		err = add("arriving", slotOf(others[0], 3), others[0], others[0])
 	}
 	if err == nil {
@@ -368,11 +369,11 @@ func (w *World) routesOf(m *member) (*routeModel, map[string][]string, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	requests := [][]string{line("FUNCTION", "LOAD", "REPLACE", routeLibrary), line("SET", now.keys[0].name, "7")}
-	if now.replica {
-		requests = append(requests, line("WAIT", 1, 5000))
+	requests := [][]string{argv("FUNCTION", "LOAD", "REPLACE", routeLibrary), argv("SET", state.keys[0].name, "7")}
+	if state.replica {
+		requests = append(requests, argv("WAIT", 1, 5000))
 	}
-	now.data[now.keys[0].name] = "7"
+	state.data[state.keys[0].name] = "7"
 	replies, err := w.client("other").pipeline(w.cluster.member(primary), requests...)
 	for i, reply := range replies {
 		if err == nil {
@@ -382,43 +383,44 @@ func (w *World) routesOf(m *member) (*routeModel, map[string][]string, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return now, opens, w.differsInTransactions(m, now, opens)
+	return state, opens, w.detectTransactionRules(m, state, opens)
 }
 
-// differsInTransactions tries how the node treats commands in a transaction.
-func (w *World) differsInTransactions(m *member, now *routeModel, opens map[string][]string) error {
-	requests := [][]string{line("MULTI"), line("MULTI"), line("EXEC")}
-	if !now.replica {
+// detectTransactionRules finds out how the server treats commands in a transaction, which differs between releases.
+func (w *World) detectTransactionRules(m *member, state *routeModel, opens map[string][]string) error {
+	requests := [][]string{argv("MULTI"), argv("MULTI"), argv("EXEC")}
+	if !state.replica {
 		leaving := opens["leaving"]
-		requests = append(requests, leaving, line("MULTI"), line("GET", now.keys[2].name), line("DISCARD"),
-			line(leaving[:3], "STABLE"), line("MULTI"), line("GET", now.keys[0].name), line("GET", now.keys[2].name),
-			line("MGET", now.keys[0].name, now.keys[2].name), line("EXEC"))
+		requests = append(requests, leaving, argv("MULTI"), argv("GET", state.keys[2].name), argv("DISCARD"),
+			argv(leaving[:3], "STABLE"), argv("MULTI"), argv("GET", state.keys[0].name),
+			argv("GET", state.keys[2].name),
+			argv("MGET", state.keys[0].name, state.keys[2].name), argv("EXEC"))
 	}
 	replies, err := w.client("first").pipeline(m, requests...)
 	if err != nil {
 		return err
 	}
-	now.strict = replies[2].IsError()
-	if !now.replica {
-		now.late, now.empties = !replies[5].IsError(), routeReply(replies[len(replies)-1]) == replyAbort
+	state.strict = replies[2].IsError()
+	if !state.replica {
+		state.checksAtExec, state.clearsQueue = !replies[5].IsError(), routeReply(replies[len(replies)-1]) == replyAbort
 	}
 	return nil
 }
 
 // closeRoutes deletes the keys, and makes all slots stable.
-func (w *World) closeRoutes(m *member, now *routeModel, opens map[string][]string) error {
+func (w *World) closeRoutes(m *member, state *routeModel, opens map[string][]string) error {
 	w.client("first").drop(m)
-	if now.replica {
+	if state.replica {
 		return nil
 	}
 	requests := [][]string{opens["arriving"]}
-	for _, key := range now.keys {
-		if _, is := now.data[key.name]; is {
-			requests = append(requests, line("ASKING"), line("DEL", key.name))
+	for _, key := range state.keys {
+		if _, is := state.data[key.name]; is {
+			requests = append(requests, argv("ASKING"), argv("DEL", key.name))
 		}
 	}
 	for _, place := range []string{"leaving", "arriving"} {
-		requests = append(requests, line(opens[place][:3], "STABLE"))
+		requests = append(requests, argv(opens[place][:3], "STABLE"))
 	}
 	replies, err := w.client("other").pipeline(m, requests...)
 	for i, reply := range replies {

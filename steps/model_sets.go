@@ -2,7 +2,7 @@ package steps
 
 import "math/rand/v2"
 
-// setModel knows the commands for sets.
+// setModel simulates the commands for sets.
 type setModel struct {
 	keys []string
 	data map[string]map[string]bool
@@ -33,21 +33,21 @@ func (m *setModel) next(r *rand.Rand) ([]string, string) {
 	switch r.IntN(9) {
 	case 0, 1:
 		for _, word := range words {
-			changed += count01(!v[word])
+			changed += boolToInt(!v[word])
 			v[word] = true
 		}
 		m.put(key, v)
-		return line("SADD", key, words), itoa(changed)
+		return argv("SADD", key, words), itoa(changed)
 	case 2:
 		for _, word := range words {
-			changed += count01(v[word])
+			changed += boolToInt(v[word])
 			delete(v, word)
 		}
 		m.put(key, v)
-		return line("SREM", key, words), itoa(changed)
+		return argv("SREM", key, words), itoa(changed)
 	case 3:
 		to, word := oneOf(r, m.keys...), words[0]
-		request := line("SMOVE", key, to, word)
+		request := argv("SMOVE", key, to, word)
 		if !v[word] {
 			return request, "0"
 		}
@@ -62,39 +62,39 @@ func (m *setModel) next(r *rand.Rand) ([]string, string) {
 	case 4:
 		var are []string
 		for _, word := range words {
-			are = append(are, itoa(count01(v[word])))
+			are = append(are, itoa(boolToInt(v[word])))
 		}
-		return line("SMISMEMBER", key, words), replyArray(are)
+		return argv("SMISMEMBER", key, words), replyArray(are)
 	case 5:
-		return line("SMEMBERS", key), m.reply(v)
+		return argv("SMEMBERS", key), m.reply(v)
 	}
 	return m.combine(r, key)
 }
 
-// combine is SINTER, SUNION and SDIFF, which may store the result, and SINTERCARD.
+// combine simulates SINTER, SUNION and SDIFF, their STORE forms, and SINTERCARD.
 func (m *setModel) combine(r *rand.Rand, to string) ([]string, string) {
 	how, of := oneOf(r, "SINTER", "SUNION", "SDIFF"), someOf(r, 4, m.keys...)
 	result := map[string]bool{}
 	for _, word := range setWords {
 		first, others := m.data[of[0]][word], 0
 		for _, key := range of[1:] {
-			others += count01(m.data[key][word])
+			others += boolToInt(m.data[key][word])
 		}
 		if how == "SINTER" && first && others == len(of)-1 || how == "SUNION" && (first || others > 0) ||
 			how == "SDIFF" && first && others == 0 {
 			result[word] = true
 		}
 	}
-	switch most := from(r, 0, 4); {
+	switch most := intIn(r, 0, 4); {
 	case how == "SINTER" && r.IntN(2) == 0:
 		size := len(result)
 		if most > 0 {
 			size = min(size, most)
 		}
-		return line("SINTERCARD", len(of), of, "LIMIT", most), itoa(size)
+		return argv("SINTERCARD", len(of), of, "LIMIT", most), itoa(size)
 	case r.IntN(2) == 0:
-		return line(how, of), m.reply(result)
+		return argv(how, of), m.reply(result)
 	}
 	m.put(to, result)
-	return line(how+"STORE", to, of), itoa(len(result))
+	return argv(how+"STORE", to, of), itoa(len(result))
 }

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// streamModel knows the commands for a stream with a consumer group.
+// streamModel simulates the commands for a stream with a consumer group.
 type streamModel struct {
 	key       string
 	exists    bool
@@ -85,9 +85,9 @@ func (m *streamModel) entry(id entryID) (streamEntry, bool) {
 func (m *streamModel) next(r *rand.Rand) ([]string, string) {
 	if !m.exists {
 		m.exists = true
-		return line("XGROUP", "CREATE", m.key, "g", 0, "MKSTREAM"), replyOK
+		return argv("XGROUP", "CREATE", m.key, "g", 0, "MKSTREAM"), replyOK
 	}
-	consumer, count := oneOf(r, "x", "y", "z"), from(r, 1, 4)
+	consumer, count := oneOf(r, "x", "y", "z"), intIn(r, 1, 4)
 	switch r.IntN(16) {
 	case 0, 1, 2, 3:
 		return m.add(r)
@@ -97,14 +97,14 @@ func (m *streamModel) next(r *rand.Rand) ([]string, string) {
 		ids, removed := []entryID{m.near(r), m.near(r)}, 0
 		for _, id := range ids {
 			_, is := m.entry(id)
-			removed += count01(is)
+			removed += boolToInt(is)
 			m.entries = slices.DeleteFunc(m.entries, func(e streamEntry) bool { return e.id == id })
 		}
-		return line("XDEL", m.key, ids[0], ids[1]), itoa(removed)
+		return argv("XDEL", m.key, ids[0], ids[1]), itoa(removed)
 	case 7:
 		size := len(m.entries)
 		how := m.trim(r)
-		return line("XTRIM", m.key, how), itoa(size - len(m.entries))
+		return argv("XTRIM", m.key, how), itoa(size - len(m.entries))
 	case 8, 9, 10:
 		var found []streamEntry
 		for _, e := range m.entries {
@@ -115,19 +115,19 @@ func (m *streamModel) next(r *rand.Rand) ([]string, string) {
 		for _, e := range found {
 			m.pending[e.id], m.delivered = consumer, e.id
 		}
-		return line("XREADGROUP", "GROUP", "g", consumer, "COUNT", count, "STREAMS", m.key, ">"), m.streamReply(found)
+		return argv("XREADGROUP", "GROUP", "g", consumer, "COUNT", count, "STREAMS", m.key, ">"), m.streamReply(found)
 	case 11:
 		return m.history(r, consumer, count)
 	case 12:
 		ids, removed := []entryID{m.near(r), m.near(r)}, 0
 		for _, id := range ids {
 			_, is := m.pending[id]
-			removed += count01(is)
+			removed += boolToInt(is)
 			delete(m.pending, id)
 		}
-		return line("XACK", m.key, "g", ids[0], ids[1]), itoa(removed)
+		return argv("XACK", m.key, "g", ids[0], ids[1]), itoa(removed)
 	case 13:
-		return line("XPENDING", m.key, "g"), m.summary()
+		return argv("XPENDING", m.key, "g"), m.summary()
 	case 14:
 		return m.claim(r, consumer)
 	}
@@ -152,32 +152,32 @@ func (m *streamModel) add(r *rand.Rand) ([]string, string) {
 	}
 	value := itoa(r.IntN(1000))
 	if id.ms < 0 || compareIDs(id, m.last) <= 0 {
-		return line("XADD", m.key, text, "f", value), replyError
+		return argv("XADD", m.key, text, "f", value), replyError
 	}
 	m.entries, m.last = append(m.entries, streamEntry{id, value}), id
 	how := []string{}
 	if r.IntN(5) == 0 {
 		how = m.trim(r)
 	}
-	return line("XADD", m.key, how, text, "f", value), quotedReply(id.String())
+	return argv("XADD", m.key, how, text, "f", value), quotedReply(id.String())
 }
 
 // trim removes the oldest entries, and returns the options for that.
 func (m *streamModel) trim(r *rand.Rand) []string {
 	if r.IntN(2) == 0 {
-		most := from(r, 2, 12)
+		most := intIn(r, 2, 12)
 		m.entries = slices.Clone(m.entries[max(len(m.entries)-most, 0):])
-		return line("MAXLEN", oneOf(r, nil, []string{"="}), most)
+		return argv("MAXLEN", oneOf(r, nil, []string{"="}), most)
 	}
 	least := m.near(r)
 	isOld := func(e streamEntry) bool { return compareIDs(e.id, least) < 0 }
 	m.entries = slices.DeleteFunc(slices.Clone(m.entries), isOld)
-	return line("MINID", "=", least)
+	return argv("MINID", "=", least)
 }
 
-// find is XRANGE, XREVRANGE, XREAD or XLEN.
+// find simulates XRANGE and XREVRANGE.
 func (m *streamModel) find(r *rand.Rand) ([]string, string) {
-	first, last, count := m.near(r), m.near(r), from(r, 1, 6)
+	first, last, count := m.near(r), m.near(r), intIn(r, 1, 6)
 	start, end := first.String(), last.String()
 	least, most := 0, 0 // what the comparisons with the ends must give
 	switch r.IntN(4) {
@@ -206,12 +206,12 @@ func (m *streamModel) find(r *rand.Rand) ([]string, string) {
 	}
 	if r.IntN(2) == 0 {
 		slices.Reverse(found)
-		return line("XREVRANGE", m.key, end, start, "COUNT", count), entriesReply(found[:min(count, len(found))])
+		return argv("XREVRANGE", m.key, end, start, "COUNT", count), entriesReply(found[:min(count, len(found))])
 	}
-	return line("XRANGE", m.key, start, end, "COUNT", count), entriesReply(found[:min(count, len(found))])
+	return argv("XRANGE", m.key, start, end, "COUNT", count), entriesReply(found[:min(count, len(found))])
 }
 
-// history is XREADGROUP with an ID: the consumer's own pending entries after it, without values if they are deleted.
+// history simulates XREADGROUP with an ID: the consumer's pending entries after it, without values if they are deleted.
 func (m *streamModel) history(r *rand.Rand, consumer string, count int) ([]string, string) {
 	after := m.near(r)
 	var items []string
@@ -222,11 +222,11 @@ func (m *streamModel) history(r *rand.Rand, consumer string, count int) ([]strin
 			items = append(items, replyArray([]string{quotedReply(id.String()), replyNull}))
 		}
 	}
-	return line("XREADGROUP", "GROUP", "g", consumer, "COUNT", count, "STREAMS", m.key, after),
+	return argv("XREADGROUP", "GROUP", "g", consumer, "COUNT", count, "STREAMS", m.key, after),
 		replyArray([]string{replyArray([]string{quotedReply(m.key), replyArray(items[:min(count, len(items))])})})
 }
 
-// summary is the reply to XPENDING.
+// summary returns the reply to XPENDING.
 func (m *streamModel) summary() string {
 	all := m.waiting(entryID{}, "")
 	if len(all) == 0 {
@@ -242,7 +242,7 @@ func (m *streamModel) summary() string {
 		replyArray(consumers)})
 }
 
-// claim is XCLAIM. A deleted entry is no longer pending after that.
+// claim simulates XCLAIM, which removes a deleted entry from the pending ones.
 func (m *streamModel) claim(r *rand.Rand, consumer string) ([]string, string) {
 	ids := []entryID{m.near(r), m.near(r)}
 	var claimed []entryID
@@ -256,10 +256,10 @@ func (m *streamModel) claim(r *rand.Rand, consumer string) ([]string, string) {
 			delete(m.pending, id)
 		}
 	}
-	return line("XCLAIM", m.key, "g", consumer, 0, ids[0], ids[1], "JUSTID"), idsReply(claimed)
+	return argv("XCLAIM", m.key, "g", consumer, 0, ids[0], ids[1], "JUSTID"), idsReply(claimed)
 }
 
-// claimFrom is XAUTOCLAIM. Its reply begins with the ID to continue at.
+// claimFrom simulates XAUTOCLAIM. Its reply begins with the ID to continue at.
 func (m *streamModel) claimFrom(r *rand.Rand, consumer string, count int) ([]string, string) {
 	start := m.near(r)
 	all := m.waiting(start, "")
@@ -276,6 +276,6 @@ func (m *streamModel) claimFrom(r *rand.Rand, consumer string, count int) ([]str
 			deleted = append(deleted, id)
 		}
 	}
-	return line("XAUTOCLAIM", m.key, "g", consumer, 0, start, "COUNT", count, "JUSTID"),
+	return argv("XAUTOCLAIM", m.key, "g", consumer, 0, start, "COUNT", count, "JUSTID"),
 		replyArray([]string{quotedReply(next.String()), idsReply(claimed), idsReply(deleted)})
 }

@@ -8,7 +8,7 @@ import (
 	"strconv"
 )
 
-// stringModel knows the commands for ranges of bytes and bits.
+// stringModel simulates the commands for ranges of bytes and bits.
 type stringModel struct {
 	keys []string
 	data map[string][]byte
@@ -30,30 +30,30 @@ func (m *stringModel) next(r *rand.Rand) ([]string, string) {
 	switch r.IntN(11) {
 	case 0:
 		m.data[key] = randomBytes(r, 9)
-		return line("SET", key, string(m.data[key])), replyOK
+		return argv("SET", key, string(m.data[key])), replyOK
 	case 1:
 		more := randomBytes(r, 4)
 		m.data[key] = append(bytes.Clone(v), more...)
-		return line("APPEND", key, string(more)), itoa(len(m.data[key]))
+		return argv("APPEND", key, string(more)), itoa(len(m.data[key]))
 	case 2:
-		at, piece := from(r, 0, 14), randomBytes(r, 4)
+		at, piece := intIn(r, 0, 14), randomBytes(r, 4)
 		if len(piece) > 0 {
 			m.grow(key, at+len(piece))
 			copy(m.data[key][at:], piece)
 		}
-		return line("SETRANGE", key, at, string(piece)), itoa(len(m.data[key]))
+		return argv("SETRANGE", key, at, string(piece)), itoa(len(m.data[key]))
 	case 3:
-		first, last := from(r, -16, 16), from(r, -16, 16)
-		return line("GETRANGE", key, first, last), quotedReply(string(m.slice(v, first, last)))
+		first, last := intIn(r, -16, 16), intIn(r, -16, 16)
+		return argv("GETRANGE", key, first, last), quotedReply(string(m.slice(v, first, last)))
 	case 4:
-		at, bit := from(r, 0, 130), from(r, 0, 1)
+		at, bit := intIn(r, 0, 130), intIn(r, 0, 1)
 		m.grow(key, at/8+1)
 		before := m.bit(key, at)
 		m.setBit(key, at, bit)
-		return line("SETBIT", key, at, bit), itoa(before)
+		return argv("SETBIT", key, at, bit), itoa(before)
 	case 5:
-		at := from(r, 0, 130)
-		return line("GETBIT", key, at), itoa(m.bit(key, at))
+		at := intIn(r, 0, 130)
+		return argv("GETBIT", key, at), itoa(m.bit(key, at))
 	case 6:
 		return m.countBits(r, key, v)
 	case 7, 8:
@@ -92,26 +92,27 @@ func (m *stringModel) setBit(key string, at, bit int) {
 	}
 }
 
-// slice is part, except that an end before the first byte means the first byte, unless both ends are negative.
+// slice returns a range as GETRANGE does: an end before the first byte means the first byte, unless both ends are
+// negative.
 func (*stringModel) slice(v []byte, first, last int) []byte {
 	if first < 0 && last < 0 && first > last {
 		return nil
 	}
-	return part(v, first, max(last, -len(v)))
+	return subrange(v, first, max(last, -len(v)))
 }
 
-// bitSpan is the same for a range of n bits or bytes.
+// bitSpan converts such a range of n bits or bytes to indexes.
 func bitSpan(n, first, last int) (int, int) { return span(n, first, max(last, -n)) }
 
 func (m *stringModel) countBits(r *rand.Rand, key string, v []byte) ([]string, string) {
-	first, last := from(r, -130, 130), from(r, -130, 130)
+	first, last := intIn(r, -130, 130), intIn(r, -130, 130)
 	if r.IntN(2) == 0 { // bytes
 		first, last = first/8, last/8
 		count := 0
 		for _, b := range m.slice(v, first, last) {
 			count += bits.OnesCount8(b)
 		}
-		return line("BITCOUNT", key, first, last, oneOf(r, nil, []string{"BYTE"})), itoa(count)
+		return argv("BITCOUNT", key, first, last, oneOf(r, nil, []string{"BYTE"})), itoa(count)
 	}
 	count := 0
 	if first >= 0 || last >= 0 || first <= last {
@@ -119,23 +120,23 @@ func (m *stringModel) countBits(r *rand.Rand, key string, v []byte) ([]string, s
 			count += m.bit(key, at)
 		}
 	}
-	return line("BITCOUNT", key, first, last, "BIT"), itoa(count)
+	return argv("BITCOUNT", key, first, last, "BIT"), itoa(count)
 }
 
 func (m *stringModel) findBit(r *rand.Rand, key string, v []byte, is bool) ([]string, string) {
-	bit, unit := from(r, 0, 1), 8
-	first, last, request := 0, -1, line("BITPOS", key, bit)
+	bit, unit := intIn(r, 0, 1), 8
+	first, last, request := 0, -1, argv("BITPOS", key, bit)
 	ends := r.IntN(4) // how many of start, end and unit are given
 	if ends > 0 {
-		first = from(r, -16, 16)
+		first = intIn(r, -16, 16)
 	}
 	if ends > 1 {
-		last = from(r, -16, 16)
+		last = intIn(r, -16, 16)
 	}
 	if ends > 2 && r.IntN(3) > 0 {
-		first, last, unit = from(r, -130, 130), from(r, -130, 130), 1
+		first, last, unit = intIn(r, -130, 130), intIn(r, -130, 130), 1
 	}
-	request = append(request, line(first, last, map[int]string{8: "BYTE", 1: "BIT"}[unit])[:ends]...)
+	request = append(request, argv(first, last, map[int]string{8: "BYTE", 1: "BIT"}[unit])[:ends]...)
 	if !is {
 		return request, itoa(-bit)
 	}
@@ -187,27 +188,27 @@ func (m *stringModel) combine(r *rand.Rand, to string) ([]string, string) {
 	if delete(m.data, to); size > 0 {
 		m.data[to] = result
 	}
-	return line("BITOP", how, to, of), itoa(size)
+	return argv("BITOP", how, to, of), itoa(size)
 }
 
-// fields is BITFIELD with one operation for each kind of overflow.
+// fields simulates BITFIELD with one operation for each overflow mode.
 func (m *stringModel) fields(r *rand.Rand, key string) ([]string, string) {
 	signed, size := r.IntN(2) == 0, oneOf(r, 1, 4, 5, 8, 13, 32, 63)
-	kind, at := "u"+itoa(size), from(r, 0, 40)
+	encoding, at := "u"+itoa(size), intIn(r, 0, 40)
 	least, most := new(big.Int), new(big.Int).Lsh(big.NewInt(1), uint(size))
 	if signed {
 		size++
-		kind = "i" + itoa(size)
+		encoding = "i" + itoa(size)
 		least.Neg(most)
 	}
 	most.Sub(most, big.NewInt(1))
-	request, replies := line("BITFIELD", key), []string{}
+	request, replies := argv("BITFIELD", key), []string{}
 	for _, overflow := range []string{"WRAP", "SAT", "FAIL"} {
 		m.grow(key, (at+size+7)/8)
 		before := m.field(key, at, size, signed)
 		by := big.NewInt(oneOf[int64](r, 1, -1, 100, -100, 1<<40, -1<<40, r.Int64()))
 		after := new(big.Int).Add(before, by)
-		request = append(request, line("OVERFLOW", overflow, "INCRBY", kind, at, by)...)
+		request = append(request, argv("OVERFLOW", overflow, "INCRBY", encoding, at, by)...)
 		switch {
 		case after.Cmp(least) >= 0 && after.Cmp(most) <= 0:
 		case overflow == "WRAP":
@@ -224,7 +225,8 @@ func (m *stringModel) fields(r *rand.Rand, key string) ([]string, string) {
 		m.setField(key, at, size, after)
 		replies = append(replies, after.String())
 	}
-	return append(request, "GET", kind, itoa(at)), replyArray(append(replies, m.field(key, at, size, signed).String()))
+	return append(request, "GET", encoding, itoa(at)),
+		replyArray(append(replies, m.field(key, at, size, signed).String()))
 }
 
 func (m *stringModel) field(key string, at, size int, signed bool) *big.Int {

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// zsetModel knows the commands for sorted sets. All scores are multiples of 0.5, so that sums are exact.
+// zsetModel simulates the commands for sorted sets. All scores are multiples of 0.5, so that sums are exact.
 type zsetModel struct {
 	keys []string
 	data map[string]map[string]float64
@@ -53,12 +53,12 @@ func scoreText(score float64) string {
 	return strconv.FormatFloat(score, 'f', -1, 64)
 }
 
-// randomScore is sometimes infinite.
+// randomScore returns a multiple of 0.5, or sometimes infinity.
 func randomScore(r *rand.Rand) float64 {
 	if r.IntN(25) == 0 {
-		return math.Inf(from(r, -1, 0))
+		return math.Inf(intIn(r, -1, 0))
 	}
-	return float64(from(r, -5, 9)) / 2
+	return float64(intIn(r, -5, 9)) / 2
 }
 
 func scoredReply(all []scored, withScores bool) string {
@@ -88,13 +88,13 @@ func (m *zsetModel) next(r *rand.Rand) ([]string, string) {
 		words, removed := someOf(r, 3, setWords...), 0
 		for _, word := range words {
 			_, is := v[word]
-			removed += count01(is)
+			removed += boolToInt(is)
 			delete(v, word)
 		}
 		m.put(key, v)
-		return line("ZREM", key, words), itoa(removed)
+		return argv("ZREM", key, words), itoa(removed)
 	case 7:
-		request := line(oneOf(r, "ZRANK", "ZREVRANK", "ZSCORE"), key, word)
+		request := argv(oneOf(r, "ZRANK", "ZREVRANK", "ZSCORE"), key, word)
 		rank := slices.Index(m.ordered(key), scored{word, score})
 		switch {
 		case !is:
@@ -110,14 +110,14 @@ func (m *zsetModel) next(r *rand.Rand) ([]string, string) {
 			v[word] = 0 // so that ranges of members are defined
 		}
 		m.put(key, v)
-		return line("ZUNIONSTORE", key, 1, key, "WEIGHTS", 0), itoa(len(v))
+		return argv("ZUNIONSTORE", key, 1, key, "WEIGHTS", 0), itoa(len(v))
 	case 9:
 		return m.pop(r, key, v)
 	case 10, 11, 12, 13:
 		how, found := m.choose(r, key)
 		if r.IntN(3) > 0 {
 			withScores := r.IntN(2) == 0 && !slices.Contains(how, "BYLEX")
-			request := line("ZRANGE", key, how)
+			request := argv("ZRANGE", key, how)
 			if withScores {
 				request = append(request, "WITHSCORES")
 			}
@@ -125,7 +125,7 @@ func (m *zsetModel) next(r *rand.Rand) ([]string, string) {
 		}
 		to := oneOf(r, m.keys...)
 		m.store(to, found)
-		return line("ZRANGESTORE", to, key, how), itoa(len(found))
+		return argv("ZRANGESTORE", to, key, how), itoa(len(found))
 	case 14, 15, 16:
 		return m.within(r, key, v)
 	}
@@ -140,12 +140,12 @@ func (m *zsetModel) store(key string, found []scored) {
 	m.put(key, v)
 }
 
-// add is ZADD with any valid options, or ZINCRBY.
+// add simulates ZADD with any valid options.
 func (m *zsetModel) add(r *rand.Rand, key string, v map[string]float64) ([]string, string) {
 	options := oneOf(r, nil, nil, []string{"NX"}, []string{"XX"}, []string{"GT"}, []string{"LT"}, []string{"XX", "GT"},
 		[]string{"LT", "XX"})
 	increases, added, changed, last := r.IntN(4) == 0, 0, 0, replyNull
-	request := line("ZADD", key, options)
+	request := argv("ZADD", key, options)
 	counts := r.IntN(2) == 0
 	if counts {
 		request = append(request, "CH")
@@ -170,7 +170,7 @@ func (m *zsetModel) add(r *rand.Rand, key string, v map[string]float64) ([]strin
 		case is && (has("GT") && score <= before || has("LT") && score >= before):
 			continue
 		}
-		added, changed = added+count01(!is), changed+count01(is && score != before)
+		added, changed = added+boolToInt(!is), changed+boolToInt(is && score != before)
 		v[word], last = score, quotedReply(scoreText(score))
 	}
 	m.put(key, v)
@@ -184,8 +184,8 @@ func (m *zsetModel) add(r *rand.Rand, key string, v map[string]float64) ([]strin
 }
 
 func (m *zsetModel) pop(r *rand.Rand, key string, v map[string]float64) ([]string, string) {
-	all, count := m.ordered(key), from(r, 0, 3)
-	request := line("ZPOPMIN", key, count)
+	all, count := m.ordered(key), intIn(r, 0, 3)
+	request := argv("ZPOPMIN", key, count)
 	if r.IntN(2) == 0 {
 		request[0] = "ZPOPMAX"
 		slices.Reverse(all)
@@ -206,7 +206,7 @@ type limit struct {
 
 // limits returns a random range in the syntax of ZRANGEBYSCORE or, if all scores are the same, of ZRANGEBYLEX.
 func (m *zsetModel) limits(r *rand.Rand, all []scored, lex bool) (first, last limit) {
-	scores, words := []int{from(r, -4, 8), from(r, -4, 8)}, []string{oneOf(r, setWords...), oneOf(r, setWords...)}
+	scores, words := []int{intIn(r, -4, 8), intIn(r, -4, 8)}, []string{oneOf(r, setWords...), oneOf(r, setWords...)}
 	if r.IntN(5) > 0 { // otherwise the range is often empty
 		slices.Sort(scores)
 		slices.Sort(words)
@@ -236,8 +236,8 @@ func (m *zsetModel) limits(r *rand.Rand, all []scored, lex bool) (first, last li
 	return end(0, -1), end(1, 1)
 }
 
-// isEven reports whether all scores are the same, as ranges of members require.
-func isEven(all []scored) bool {
+// sameScores reports whether all scores are the same, as ranges of members require.
+func sameScores(all []scored) bool {
 	return len(all) == 0 || all[0].score == all[len(all)-1].score
 }
 
@@ -254,14 +254,14 @@ func inLimits(all []scored, first, last limit) (found []scored) {
 func (m *zsetModel) choose(r *rand.Rand, key string) (how []string, found []scored) {
 	all, reversed := m.ordered(key), r.IntN(2) == 0
 	if r.IntN(3) == 0 {
-		first, last := from(r, -14, 14), from(r, -14, 14)
-		if how = line(first, last); reversed {
+		first, last := intIn(r, -14, 14), intIn(r, -14, 14)
+		if how = argv(first, last); reversed {
 			how = append(how, "REV")
 			slices.Reverse(all)
 		}
-		return how, part(all, first, last)
+		return how, subrange(all, first, last)
 	}
-	lex := isEven(all) && r.IntN(3) > 0
+	lex := sameScores(all) && r.IntN(3) > 0
 	first, last := m.limits(r, all, lex)
 	found = inLimits(all, first, last)
 	how = []string{first.text, last.text, "BYSCORE"}
@@ -275,7 +275,7 @@ func (m *zsetModel) choose(r *rand.Rand, key string) (how []string, found []scor
 	}
 	if r.IntN(2) == 0 {
 		var limit []string
-		limit, found = limited(r, found, 4)
+		limit, found = randomLimit(r, found, 4)
 		how = append(how, limit...)
 	}
 	return how, found
@@ -284,19 +284,19 @@ func (m *zsetModel) choose(r *rand.Rand, key string) (how []string, found []scor
 // within counts or removes the members of a range.
 func (m *zsetModel) within(r *rand.Rand, key string, v map[string]float64) ([]string, string) {
 	all, what := m.ordered(key), "SCORE"
-	if isEven(all) && r.IntN(3) > 0 {
+	if sameScores(all) && r.IntN(3) > 0 {
 		what = "LEX"
 	}
 	first, last := m.limits(r, all, what == "LEX")
 	found := inLimits(all, first, last)
 	if r.IntN(4) > 0 {
 		name := map[string]string{"SCORE": "ZCOUNT", "LEX": "ZLEXCOUNT"}[what]
-		return line(name, key, first.text, last.text), itoa(len(found))
+		return argv(name, key, first.text, last.text), itoa(len(found))
 	}
-	request := line("ZREMRANGEBY"+what, key, first.text, last.text)
+	request := argv("ZREMRANGEBY"+what, key, first.text, last.text)
 	if r.IntN(2) == 0 {
-		start, end := from(r, -14, 14), from(r, -14, 14)
-		request, found = line("ZREMRANGEBYRANK", key, start, end), part(all, start, end)
+		start, end := intIn(r, -14, 14), intIn(r, -14, 14)
+		request, found = argv("ZREMRANGEBYRANK", key, start, end), subrange(all, start, end)
 	}
 	for _, x := range found {
 		delete(v, x.word)
@@ -305,7 +305,7 @@ func (m *zsetModel) within(r *rand.Rand, key string, v map[string]float64) ([]st
 	return request, itoa(len(found))
 }
 
-// combine is ZUNION, ZINTER and ZDIFF, which may store the result, and ZINTERCARD.
+// combine simulates ZUNION, ZINTER and ZDIFF, their STORE forms, and ZINTERCARD.
 func (m *zsetModel) combine(r *rand.Rand, to string) ([]string, string) {
 	how, of := oneOf(r, "ZUNION", "ZINTER", "ZDIFF"), someOf(r, 3, m.keys...)
 	infinite, large := false, false
@@ -325,34 +325,34 @@ func (m *zsetModel) combine(r *rand.Rand, to string) ([]string, string) {
 		if weighted && !large {
 			weights[i] = float64(oneOf(r, 1, 2, -1, -3, 0))
 		}
-		if infinite && weights[i] == 0 { // 0 times infinity is no number
+		if infinite && weights[i] == 0 { // 0 times infinity is NaN
 			weights[i] = -1
 		}
 		texts = append(texts, scoreText(weights[i]))
 	}
 	var options []string
 	if how != "ZDIFF" {
-		if options = line("AGGREGATE", aggregate); weighted {
-			options = append(options, line("WEIGHTS", texts)...)
+		if options = argv("AGGREGATE", aggregate); weighted {
+			options = append(options, argv("WEIGHTS", texts)...)
 		}
 	}
 	result := m.combined(how, of, weights, aggregate)
-	switch most := from(r, 0, 4); {
+	switch most := intIn(r, 0, 4); {
 	case how == "ZINTER" && r.IntN(4) == 0:
 		size := len(result)
 		if most > 0 {
 			size = min(size, most)
 		}
-		return line("ZINTERCARD", len(of), of, "LIMIT", most), itoa(size)
+		return argv("ZINTERCARD", len(of), of, "LIMIT", most), itoa(size)
 	case r.IntN(2) == 0:
 		before := m.data[to]
 		m.put(to, result)
 		reply := scoredReply(m.ordered(to), true)
 		m.put(to, before)
-		return line(how, len(of), of, options, "WITHSCORES"), reply
+		return argv(how, len(of), of, options, "WITHSCORES"), reply
 	}
 	m.put(to, result)
-	return line(how+"STORE", to, len(of), of, options), itoa(len(result))
+	return argv(how+"STORE", to, len(of), of, options), itoa(len(result))
 }
 
 func (m *zsetModel) combined(how string, of []string, weights []float64, aggregate string) map[string]float64 {

@@ -13,13 +13,13 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 )
 
-// Recording is the complete record of one scenario, from which a bundle for reproducing it is made.
+// Recording is the complete record of one scenario, from which package bundle writes a bug report.
 type Recording struct {
 	Case string
 	// Began is when the scenario got its cluster.
 	Began time.Time
 	// Wire has every request and reply in order, complete and with all polling.
-	Wire []Spoken
+	Wire []RecordedExchange
 	// Frames has all bus frames that a proxy or a puppet saw, including those while the cluster formed. From and To are
 	// names.
 	Frames []bus.Seen
@@ -27,10 +27,10 @@ type Recording struct {
 	Nodes  []NodeRecord
 }
 
-// Spoken is one exchange on a client port.
-type Spoken struct {
+// RecordedExchange is one request and its reply on a client port.
+type RecordedExchange struct {
 	Node string // a node's name, or the address or tool outside the cluster
-	// Judge is true for requests of the suite itself, and false for those of the scenario's clients.
+	// Judge is true for requests of the harness itself, and false for those of the scenario's clients.
 	Judge bool
 	wire.Exchange
 }
@@ -53,17 +53,17 @@ const settleTimeouts = 2
 // recorder records one scenario. A nil recorder records nothing.
 type recorder struct {
 	mutex sync.Mutex
-	wire  []Spoken
+	wire  []RecordedExchange
 	nodes []NodeRecord
 }
 
 func (r *recorder) add(node string, judge bool, e wire.Exchange) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.wire = append(r.wire, Spoken{node, judge, e})
+	r.wire = append(r.wire, RecordedExchange{node, judge, e})
 }
 
-// followForming records the suite's requests to nodes while they form a cluster.
+// followForming records the harness's requests to nodes while they form a cluster.
 func (r *recorder) followForming(c *cluster) {
 	for _, m := range c.members {
 		r.nodes = append(r.nodes, NodeRecord{Name: m.name, ID: m.id, Addr: m.Addr()})
@@ -71,8 +71,8 @@ func (r *recorder) followForming(c *cluster) {
 	}
 }
 
-// unformed returns the recording of nodes that did not form a cluster.
-func (r *recorder) unformed(c *cluster) *Recording {
+// failedForming returns the recording of nodes that did not form a cluster.
+func (r *recorder) failedForming(c *cluster) *Recording {
 	if r == nil {
 		return nil
 	}
@@ -85,7 +85,7 @@ func (r *recorder) unformed(c *cluster) *Recording {
 func (r *recorder) readLogs(c *cluster) {
 	for i, m := range c.members {
 		m.setListener(nil)
-		if reader, able := m.Node.(target.LogReader); able {
+		if reader, ok := m.Node.(target.LogReader); ok {
 			r.nodes[i].Log, _ = reader.Log()
 		}
 	}
@@ -119,7 +119,7 @@ func (r *recorder) snapshot(c *cluster, when string) {
 		if !m.down {
 			now.ClusterNodes, _ = m.askText(context.Background(), "CLUSTER", "NODES")
 		}
-		if reader, able := m.Node.(target.ConfReader); able {
+		if reader, ok := m.Node.(target.ConfReader); ok {
 			now.NodesConf, _ = reader.NodesConf()
 		}
 		n := &r.nodes[i]
@@ -137,8 +137,8 @@ func (r *recorder) finish(w *World, failed bool) *Recording {
 	}
 	all := &Recording{Case: w.scenario.ID, Began: w.began}
 	if w.cluster == nil {
-		if w.unformed != nil {
-			all.Wire, all.Nodes = w.unformed.Wire, w.unformed.Nodes
+		if w.failedForming != nil {
+			all.Wire, all.Nodes = w.failedForming.Wire, w.failedForming.Nodes
 		}
 		return all
 	}
@@ -154,7 +154,9 @@ func (r *recorder) finish(w *World, failed bool) *Recording {
 	}
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	slices.SortStableFunc(r.wire, func(a, b Spoken) int { return cmp.Compare(a.At.UnixNano(), b.At.UnixNano()) })
+	slices.SortStableFunc(r.wire, func(a, b RecordedExchange) int {
+		return cmp.Compare(a.At.UnixNano(), b.At.UnixNano())
+	})
 	all.Wire, all.Nodes = r.wire, r.nodes
 	return all
 }

@@ -9,12 +9,11 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// busEvents reads the frames of a bus and picks those with new information. Nodes repeat themselves many times a
-// second.
+// busEvents selects the bus frames with new information, since nodes repeat their state many times a second.
 type busEvents struct {
-	name func(id string) string
-	said map[string]*senderState // last state, by sender
-	lost map[route]bool          // whether the last frame was lost
+	name    func(id string) string
+	senders map[string]*senderState // last state, by sender
+	lost    map[frameRoute]bool     // whether the last frame was lost
 }
 
 // senderState is what a sender has reported so far.
@@ -23,31 +22,31 @@ type senderState struct {
 	about map[string]string // of other nodes, in gossip
 }
 
-// route is the way of one type of frame between two nodes.
-type route struct {
-	from, to string
-	kind     bus.Type
+// frameRoute identifies one type of frame from one node to another.
+type frameRoute struct {
+	from, to  string
+	frameType bus.Type
 }
 
 func newBusEvents(name func(id string) string) *busEvents {
-	return &busEvents{name: name, said: map[string]*senderState{}, lost: map[route]bool{}}
+	return &busEvents{name: name, senders: map[string]*senderState{}, lost: map[frameRoute]bool{}}
 }
 
-// next describes a frame and reports whether it is worth keeping. A ping or pong is if its sender has changed, if it
-// has new gossip about another node, or if it is the first one lost on its way.
+// next describes a frame and reports whether to keep it. It keeps a PING or PONG only if the sender's state or gossip
+// has changed, or if it is the first one dropped.
 func (b *busEvents) next(s *bus.Seen) (text string, isNews bool) {
-	f, lostBefore := s.Frame, b.lost[route{s.From, s.To, s.Frame.Type}]
-	b.lost[route{s.From, s.To, f.Type}] = s.Dropped
+	f, lostBefore := s.Frame, b.lost[frameRoute{s.From, s.To, s.Frame.Type}]
+	b.lost[frameRoute{s.From, s.To, f.Type}] = s.Dropped
 	if f.IsLight() {
 		return "", false
 	}
 	if f.Type != bus.Ping && f.Type != bus.Pong && f.Type != bus.Meet {
 		return b.describe(f), true
 	}
-	sender := b.said[s.From]
+	sender := b.senders[s.From]
 	if sender == nil {
 		sender = &senderState{about: map[string]string{}}
-		b.said[s.From] = sender
+		b.senders[s.From] = sender
 	}
 	var new []string
 	if state := b.state(f); state != sender.state {

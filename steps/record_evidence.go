@@ -27,8 +27,8 @@ func (c *cluster) evidence() []reports.NodeView {
 
 // logTail returns the end of the node's log, or "" if the target cannot read logs.
 func (m *member) logTail() string {
-	reader, able := m.Node.(target.LogReader)
-	if !able {
+	reader, ok := m.Node.(target.LogReader)
+	if !ok {
 		return ""
 	}
 	text, err := reader.Log()

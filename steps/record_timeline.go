@@ -29,7 +29,7 @@ func (w *World) timeline(began time.Time) reports.Timeline {
 	line.Exchanges, line.Dropped = w.trace.since(began)
 	for i := range line.Exchanges {
 		e := &line.Exchanges[i]
-		e.Request, e.Reply = cutTo(e.Request, timelineBytes), cutTo(e.Reply, timelineBytes)
+		e.Request, e.Reply = truncateTo(e.Request, timelineBytes), truncateTo(e.Reply, timelineBytes)
 	}
 	for _, d := range w.faults {
 		d.fault.AtMillis = millisSince(began, d.at)
@@ -55,11 +55,11 @@ func (w *World) frames(began time.Time) []reports.Frame {
 	if w.cluster == nil {
 		return nil
 	}
-	seen, heard := w.busFrames(), newBusEvents(w.nameOfNode)
+	seen, events := w.busFrames(), newBusEvents(w.nameOfNode)
 	var frames []reports.Frame
 	for i := range seen {
 		s := &seen[i]
-		text, isNews := heard.next(s)
+		text, isNews := events.next(s)
 		if isNews && !s.At.Before(w.began) {
 			frames = append(frames, reports.Frame{
 				AtMillis: millisSince(began, s.At), From: w.nameOfNode(s.From), To: w.nameOfNode(s.To),
@@ -84,7 +84,7 @@ func (w *World) busFrames() (seen []bus.Seen) {
 	return seen
 }
 
-// nameOfNode returns the name for a node's id or name. Of an unknown id it returns the beginning.
+// nameOfNode returns the name for a node's id or name, or the first digits of an unknown id.
 func (w *World) nameOfNode(id string) string {
 	const strangerLen = 8
 	if name := w.cluster.nameOf(id); len(name) < strangerLen {

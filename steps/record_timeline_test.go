@@ -58,7 +58,7 @@ func TestTraceKeepsBothEnds(t *testing.T) {
 
 func TestCutBreaksNoRune(t *testing.T) {
 	for text, want := range map[string]string{"abc": "abc", "abcd": "abcd", "abcde": "abcd…", "abcöx": "abc…"} {
-		if got := cutTo(text, 4); got != want {
+		if got := truncateTo(text, 4); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}

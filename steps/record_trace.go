@@ -32,11 +32,11 @@ type tracedExchange struct {
 	node string
 }
 
-// texts formats an exchange. Most are dropped before anybody needs that.
+// texts formats an exchange. That is done on demand, since most exchanges are dropped.
 func (e tracedExchange) texts() (request, reply string) {
-	request, reply = cut(commandText(e.Request)), brief(e.Reply)
+	request, reply = truncate(commandText(e.Request)), brief(e.Reply)
 	if len(e.Request) == 0 {
-		request = unasked
+		request = pushMarker
 	}
 	if e.Err != nil {
 		reply = e.Err.Error()
@@ -44,8 +44,8 @@ func (e tracedExchange) texts() (request, reply string) {
 	return request, reply
 }
 
-// unasked replaces the request where a node sent something by itself.
-const unasked = "(unasked)"
+// pushMarker stands in for the request of a message that a node sent on its own.
+const pushMarker = "(unasked)"
 
 func (t *trace) add(node string, e wire.Exchange) {
 	next := tracedExchange{e, node}

@@ -28,11 +28,11 @@ func Run(ctx context.Context, o Options) (*reports.Report, error) {
 	}
 	report := o.newReport(p)
 	report.Cases = p.chosen.Cases()
-	candidates := joinAll(ctx, &o, p)
+	candidates := examineAll(ctx, &o, p)
 	for _, c := range candidates {
 		report.Targets = append(report.Targets, c.report)
 	}
-	report.Results = o.judgeAll(ctx, candidates, p.chosen)
+	report.Results = o.runAll(ctx, candidates, p.chosen)
 	report.Finished = time.Now()
 	return report, nil
 }
@@ -47,8 +47,8 @@ func (o *Options) newReport(p plan) *reports.Report {
 	}
 }
 
-// judgeAll runs the scenarios on all targets, side by side.
-func (o *Options) judgeAll(
+// runAll runs the scenarios on all targets, side by side.
+func (o *Options) runAll(
 	ctx context.Context, candidates []*candidate, chosen catalogue.Catalogue,
 ) (all []reports.Result) {
 	if o.lateness == nil {
@@ -58,7 +58,7 @@ func (o *Options) judgeAll(
 	results := make([][]reports.Result, len(candidates))
 	var running sync.WaitGroup
 	for i, c := range candidates {
-		running.Go(func() { results[i] = judgeRepeatedly(ctx, c, chosen, progress, o) })
+		running.Go(func() { results[i] = runRepeatedly(ctx, c, chosen, progress, o) })
 	}
 	running.Wait()
 	for _, own := range results {

@@ -99,7 +99,7 @@ func verdictOf(err error) reports.Verdict {
 	return reports.HarnessError
 }
 
-// nonsense returns the error of an invalid step: the features are wrong, not the target.
-func nonsense(format string, args ...any) error {
+// invalidStep returns the error for a mistake in a feature, which is not a fault of the target.
+func invalidStep(format string, args ...any) error {
 	return fmt.Errorf("invalid step: "+format, args...)
 }

@@ -10,45 +10,45 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// formAheadLimit is how long a cluster may take to form on a server that still fails scenarios with a single node. It
-// is short because the server's author waits for the result.
-const formAheadLimit = 10 * time.Second
+// shortFormLimit is how long a cluster may take to form on a server that still fails single-node scenarios. It is short
+// because the server's author is waiting for the result.
+const shortFormLimit = 10 * time.Second
 
-// Climb runs the ladder on one target, rung by rung, and stops at the first rung with a failure. Rungs with a single
-// node do not stop it: it also tries the first rung with several nodes, so that a server shows more with every command
-// it gets. The report also has the scenarios of later rungs that wait for a missing command.
+// Climb runs the ladder on one target, and stops at the first rung with a failure. Failures on single-node rungs do not
+// stop it: it also tries the first rung with several nodes, so that every new command shows progress. The report also
+// lists the scenarios of later rungs that need a missing command.
 func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 	p, err := o.plan()
 	if err != nil {
 		return nil, err
 	}
 	if len(o.Targets) != 1 {
-		return nil, errors.New("a climb has one target")
+		return nil, errors.New("the ladder needs exactly one target")
 	}
 	report := o.newReport(p)
 	var c *candidate
-	for i, flight := range p.batches() {
+	for i, batch := range p.batches() {
 		switch i {
 		case 0: // no scenario with several nodes yet
-			c = joinAll(ctx, &o, plan{flight, p.ladder, p.profiles})[0]
+			c = examineAll(ctx, &o, plan{batch, p.ladder, p.profiles})[0]
 		case 1:
 			name := c.report.Name
-			c = joinAll(ctx, &o, p)[0]
+			c = examineAll(ctx, &o, p)[0]
 			c.report.Name = name // also if the server crashed while joining with several nodes
 		}
 		report.Targets = []reports.Target{c.report}
 		if ctx.Err() != nil || i == 0 && !c.report.Joined {
 			return report, nil
 		}
-		report.Cases = append(report.Cases, flight.Cases()...)
+		report.Cases = append(report.Cases, batch.Cases()...)
 		if !c.report.Joined {
-			for _, s := range flight {
+			for _, s := range batch {
 				report.Results = append(report.Results,
 					reports.Result{Case: s.ID, Target: c.report.Name, Verdict: reports.NotRun, Reason: c.report.Reason})
 			}
 			return report, nil
 		}
-		report.Results = append(report.Results, o.judgeAll(ctx, []*candidate{c}, flight)...)
+		report.Results = append(report.Results, o.runAll(ctx, []*candidate{c}, batch)...)
 		report.Finished = time.Now()
 		if climb, _ := report.Climb(c.report.Name); climb.First == nil {
 			continue
@@ -57,13 +57,13 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 			c.addBlocked(report, p.chosen)
 			break
 		}
-		o.formLimit = formAheadLimit
+		o.formLimit = shortFormLimit
 	}
 	return report, nil
 }
 
-// batches groups the scenarios that run together: first all rungs with a single node, which take a second, then each
-// rung by itself.
+// batches groups the scenarios that run together: first all single-node rungs, which take a second, then one rung at a
+// time.
 func (p *plan) batches() []catalogue.Catalogue {
 	var all []catalogue.Catalogue
 	alone := true
@@ -89,12 +89,12 @@ func (c *candidate) addBlocked(report *reports.Report, chosen catalogue.Catalogu
 		judged[one.ID] = true
 	}
 	for _, s := range chosen {
-		if command := c.waitsFor(s); command != "" && !judged[s.ID] {
+		if command := c.missingCommandFor(s); command != "" && !judged[s.ID] {
 			report.Cases = append(report.Cases, s.Case)
 			report.Results = append(report.Results, reports.Result{
 				Case: s.ID, Target: c.report.Name,
 				Verdict: reports.Unsupported,
-				Reason:  reports.NotThere(command, "it was answered by "+c.absent[command]),
+				Reason:  reports.NotThere(command, "it was answered by "+c.missingCommands[command]),
 				Lacking: &reports.Lack{Of: reports.LackServer, Name: command},
 			})
 		}

@@ -15,10 +15,10 @@ import (
 
 // Options say what to run, on which targets and how.
 type Options struct {
-	// Targets are judged side by side. Names has a name for each in reports; "" derives it from the target.
+	// Targets are tested side by side. Names has a name for each in reports; "" derives it from the target.
 	Targets []target.Target
 	Names   []string
-	// Proposed says that the program chose the targets itself. A target that cannot take part is no error then.
+	// Proposed says that the program chose the targets itself. A target that cannot take part is not an error then.
 	Proposed bool
 	// Features holds the feature files.
 	Features fs.FS
@@ -37,12 +37,13 @@ type Options struct {
 	RequireTools bool
 	// Profile names the profile for all targets: "redis-6.2". If it is empty, each target's version decides.
 	Profile string
-	// OwnKeys allows writing keys with the suite's own prefix, which expire, to clusters that the suite did not start.
+	// OwnKeys allows writing keys with the harness's own prefix, which expire, to clusters that the harness did not
+	// start.
 	OwnKeys bool
-	// Destructive allows resetting and reconfiguring clusters that the suite did not start.
+	// Destructive allows resetting and reconfiguring clusters that the harness did not start.
 	Destructive bool
 
-	// NodeTimeout is the cluster-node-timeout of clusters that the suite starts. 0 means EmbeddedNodeTimeout for the
+	// NodeTimeout is the cluster-node-timeout of clusters that the harness starts. 0 means EmbeddedNodeTimeout for the
 	// reference and DefaultNodeTimeout for others.
 	NodeTimeout time.Duration
 	// Parallel is how many scenarios run at the same time on one target; 0 means as many as the processors can take.
@@ -52,7 +53,7 @@ type Options struct {
 	Repeat int
 	// Retry is how often, at most, a failed scenario runs again until it passes. If it does, it is flaky.
 	Retry int
-	// Once disables the repetition of failures while this machine stalled, for callers that repeat them.
+	// Once disables the retries after a stall of this machine, for callers that retry themselves.
 	Once bool
 	// Shuffle runs the scenarios in a random order that depends on Seed.
 	Shuffle bool
@@ -79,20 +80,20 @@ type Options struct {
 
 func (o *Options) rounds() int { return max(1, o.Repeat) }
 
-// tell reports an event if somebody listens.
-func (o *Options) tell(e reports.Event) {
+// notify passes an event to Progress, if that is set.
+func (o *Options) notify(e reports.Event) {
 	if o.Progress != nil {
 		o.Progress(e)
 	}
 }
 
-// nodeOptions returns the options of nodes that the suite starts.
+// nodeOptions returns the options of nodes that the harness starts.
 func nodeOptions(nodeTimeout time.Duration) map[string]string {
 	return map[string]string{target.NodeTimeoutOption: strconv.FormatInt(nodeTimeout.Milliseconds(), 10)}
 }
 
-// joined returns the options with others added.
-func joined(options, others map[string]string) map[string]string {
+// mergeOptions returns a copy of options with others added.
+func mergeOptions(options, others map[string]string) map[string]string {
 	all := maps.Clone(options)
 	maps.Copy(all, others)
 	return all
@@ -108,7 +109,7 @@ type plan struct {
 // plan reads the features and selects scenarios.
 func (o *Options) plan() (p plan, err error) {
 	if o.NodeTimeout < 0 {
-		return p, &UsageError{Reason: fmt.Sprintf("a node timeout of %v is none", o.NodeTimeout)}
+		return p, &UsageError{Reason: fmt.Sprintf("the node timeout must not be negative: %v", o.NodeTimeout)}
 	}
 	if p.ladder, err = catalogue.ReadLadder(o.Features); err != nil {
 		return p, err

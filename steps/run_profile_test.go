@@ -167,10 +167,10 @@ func TestProfileDiffers(t *testing.T) {
 	}
 	w := &World{otherReplies: map[string]string{`error "x"`: `error "y"`}}
 	m := &member{name: "A"}
-	if err := w.judge(m, wireValue{Kind: '-', Text: "y"}, `error "x"`); err != nil {
+	if err := w.checkReply(m, wireValue{Kind: '-', Text: "y"}, `error "x"`); err != nil {
 		t.Error(err)
 	}
-	if err := w.judge(m, wireValue{Kind: '-', Text: "x"}, `error "x"`); err == nil {
+	if err := w.checkReply(m, wireValue{Kind: '-', Text: "x"}, `error "x"`); err == nil {
 		t.Error("the usual reply was taken from a server that gives another")
 	}
 }

@@ -68,7 +68,7 @@ func TestExistingCluster(t *testing.T) {
 	}
 	defer own.close()
 	a := own.member("A")
-	if err := a.demand(t.Context(), "SET", "hello", "precious"); err != nil {
+	if err := a.expectOK(t.Context(), "SET", "hello", "precious"); err != nil {
 		t.Fatal(err)
 	}
 	running, err := remote.New("addr", a.Addr())

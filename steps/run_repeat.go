@@ -51,15 +51,15 @@ func mergeWaits(runs []reports.Result) []reports.Wait {
 	return waits
 }
 
-// judgeRepeatedly runs the scenarios on a target as often as requested, and then retries those that failed.
-func judgeRepeatedly(
+// runRepeatedly runs the scenarios on a target as often as requested, and then retries those that failed.
+func runRepeatedly(
 	ctx context.Context, c *candidate, chosen catalogue.Catalogue, p *progress, o *Options,
 ) []reports.Result {
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
 	var stalls stalls
 	if !o.Once {
-		stalls.most, stalls.lateness = c.nodeTimeout/harmfulLateness, o.lateness
+		stalls.limit, stalls.lateness = c.nodeTimeout/harmfulLateness, o.lateness
 		stalls.forming = o.timeToForm(c.nodeTimeout)
 		go stalls.watch(watching)
 	}

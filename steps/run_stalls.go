@@ -10,22 +10,20 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// If this machine stalls for a moment, nodes answer late, and their peers rightly suspect them. A failure at that time
-// says nothing about the server, so the scenario is run again, and the report says so. A scenario that fails every time
-// has failed.
+// If this machine stalls, nodes answer late and their peers suspect them. A failure at that time says nothing about the
+// server, so the scenario is repeated, and the report says so. A scenario that fails every time counts as failed.
 
-// mostStalled is how often a scenario is run again because the machine stalled.
-const mostStalled = 2
+// maxStallRetries limits how often a scenario is repeated after a stall.
+const maxStallRetries = 2
 
-// harmfulLateness is the part of a node timeout by which timers may be late. Beyond it, the machine may be the cause of
-// a failure.
+// harmfulLateness defines a stall: timers are late by more than the node timeout divided by this.
 const harmfulLateness = 8
 
 // stalls records when this machine stalled.
 type stalls struct {
-	most     time.Duration
+	limit    time.Duration
 	lateness func() time.Duration // nil: stalls are ignored
-	forming  time.Duration        // how long before a scenario its cluster may have begun to form
+	forming  time.Duration        // how long before a scenario its cluster may start to form
 
 	mutex sync.Mutex
 	ends  []time.Time // in order
@@ -34,12 +32,12 @@ type stalls struct {
 // watch records stalls until ctx ends.
 func (s *stalls) watch(ctx context.Context) {
 	for ctx.Err() == nil {
-		s.look()
+		s.measure()
 	}
 }
 
-func (s *stalls) look() {
-	if s.lateness == nil || s.lateness() <= s.most {
+func (s *stalls) measure() {
+	if s.lateness == nil || s.lateness() <= s.limit {
 		return
 	}
 	s.mutex.Lock()
@@ -71,9 +69,9 @@ func rerunStalled(
 	chosen catalogue.Catalogue, stalls *stalls, run func(chosen catalogue.Catalogue, again int) []reports.Result,
 ) map[string]reports.Result {
 	latest := map[string]reports.Result{}
-	for again := 0; again <= mostStalled && len(chosen) > 0; again++ {
+	for again := 0; again <= maxStallRetries && len(chosen) > 0; again++ {
 		results := run(chosen, again)
-		stalls.look() // the last scenario may have ended during a measurement
+		stalls.measure() // the last scenario may have ended during a measurement
 		doubtful := map[string]bool{}
 		for _, r := range results {
 			r.Stalled, r.StalledReason = again, latest[r.Case].Reason

@@ -23,7 +23,7 @@ func TestStallsRepeatFailures(t *testing.T) {
 		}
 	}
 	always := run(t, Options{IDs: []string{"a/moved"}, lateness: stalled}, "moved-without-port").Results[0]
-	if always.Verdict != reports.Fail || always.Stalled != mostStalled || always.Failure == nil {
+	if always.Verdict != reports.Fail || always.Stalled != maxStallRetries || always.Failure == nil {
 		t.Errorf("%s after %d tries before", always.Verdict, always.Stalled)
 	}
 }

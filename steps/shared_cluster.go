@@ -17,37 +17,37 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// guestPrefix begins every key that the suite writes to a cluster that others use.
-const guestPrefix = "clusterspec:"
+// sharedPrefix begins every key that the harness writes to a shared cluster.
+const sharedPrefix = "clusterspec:"
 
-// guestExpiry is the lifetime of these keys in seconds, in case the run ends before it deletes them.
-const guestExpiry = "300"
+// sharedExpiry is the time to live of these keys in seconds, in case the run ends before it deletes them.
+const sharedExpiry = "300"
 
-// guest lets a scenario run on a cluster of any shape that others use. Some of the cluster's primaries take the roles
-// of the scenario's. Each slot of the scenario is mapped to one that the same node owns here, and each key to a key of
-// the suite in that slot, so the scenario's steps hold without changes.
-type guest struct {
+// sharedCluster runs a scenario on a cluster of any shape that others use too. Some of its primaries take the roles of
+// the scenario's nodes. Each slot of the scenario is mapped to a real slot of the same node, and each key to a prefixed
+// key in that slot, so that the steps hold unchanged.
+type sharedCluster struct {
 	c       *cluster
 	id      string // part of the scenario's keys
 	allowed permission
 	trusted bool // the scenario is tagged as harmless: its requests are refused or change nothing
 
-	serves  [][]int // the real slots of each primary of the scenario
-	mutex   sync.Mutex
-	theirs  map[int]int // scenario slot to real slot
-	ours    map[int]int // real slot to scenario slot
-	written map[string]bool
+	realSlots  [][]int // the real slots of each primary of the scenario
+	mutex      sync.Mutex
+	toReal     map[int]int // scenario slot to real slot
+	toScenario map[int]int // real slot to scenario slot
+	written    map[string]bool
 }
 
-// adoptAsGuest assigns the scenario's names to nodes of the cluster. It fails if the cluster has too few.
-func adoptAsGuest(
+// adoptShared assigns the scenario's names to nodes of the cluster. It fails if the cluster has too few.
+func adoptShared(
 	ctx context.Context, started target.Cluster, s catalogue.Shape, allowed permission, trusted bool,
 ) (*cluster, error) {
 	c := &cluster{Cluster: started, shape: s}
 	byID := map[string]*member{}
 	var lines []wire.NodeLine
 	for _, n := range started.Nodes() {
-		m := &member{Node: n, name: n.Name(), way: access.Of(ctx)}
+		m := &member{Node: n, name: n.Name(), access: access.Of(ctx)}
 		if err := m.identify(ctx); err != nil {
 			return nil, err
 		}
@@ -79,10 +79,10 @@ func adoptAsGuest(
 	fitting := slices.DeleteFunc(slices.Clone(shards),
 		func(shard []wire.NodeLine) bool { return len(shard) <= s.Replicas })
 	if len(fitting) < s.Primaries {
-		return nil, &lacking{otherShape,
+		return nil, &lackError{otherShape,
 			&unsupported{fmt.Sprintf(
 				"the scenario needs %d primaries with slots and %d replicas each; the cluster has %d primaries with "+
-					"slots, and %d of them have so many",
+					"slots, and %d of them have enough replicas",
 				s.Primaries, s.Replicas, len(shards), len(fitting))}}
 	}
 	slices.SortFunc(fitting, func(a, b []wire.NodeLine) int { return a[0].Slots[0].From - b[0].Slots[0].From })
@@ -93,10 +93,10 @@ func adoptAsGuest(
 			c.members = append(c.members, m)
 		}
 	}
-	c.guest = &guest{c: c, id: strings.ToLower(rand.Text()[:8]), allowed: allowed, trusted: trusted,
-		theirs: map[int]int{}, ours: map[int]int{}, written: map[string]bool{}}
+	c.shared = &sharedCluster{c: c, id: strings.ToLower(rand.Text()[:8]), allowed: allowed, trusted: trusted,
+		toReal: map[int]int{}, toScenario: map[int]int{}, written: map[string]bool{}}
 	for i := range s.Primaries {
-		c.guest.serves = append(c.guest.serves, slotsIn(fitting[i][0].Slots))
+		c.shared.realSlots = append(c.shared.realSlots, slotsIn(fitting[i][0].Slots))
 	}
 	return c, nil
 }
@@ -112,11 +112,11 @@ func slotsIn(ranges []wire.SlotRange) (all []int) {
 }
 
 // slot returns the real slot for a slot of the scenario. Different slots stay different as long as the node has enough.
-func (g *guest) slot(of int) int {
+func (g *sharedCluster) slot(of int) int {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if here, known := g.theirs[of]; known {
-		return here
+	if mapped, known := g.toReal[of]; known {
+		return mapped
 	}
 	primary := 0
 	for i := range g.c.shape.Primaries {
@@ -124,31 +124,31 @@ func (g *guest) slot(of int) int {
 			primary = i
 		}
 	}
-	own := g.serves[primary]
+	own := g.realSlots[primary]
 	first := of % len(own)
-	here := own[first]
+	mapped := own[first]
 	for i := range own {
 		if next := own[(first+i)%len(own)]; !g.taken(next) {
-			here = next
+			mapped = next
 			break
 		}
 	}
-	g.theirs[of], g.ours[here] = here, of
-	return here
+	g.toReal[of], g.toScenario[mapped] = mapped, of
+	return mapped
 }
 
-func (g *guest) taken(here int) bool { _, is := g.ours[here]; return is }
+func (g *sharedCluster) taken(mapped int) bool { _, is := g.toScenario[mapped]; return is }
 
 // key returns the real key for a key of the scenario.
-func (g *guest) key(name string) string {
-	return guestPrefix + g.id + ":{" + tags()[g.slot(wire.SlotOf(name))] + "}" + name
+func (g *sharedCluster) key(name string) string {
+	return sharedPrefix + g.id + ":{" + slotTags()[g.slot(wire.SlotOf(name))] + "}" + name
 }
 
-// ownName matches what a real key has before the scenario's.
-var ownName = regexp.MustCompile(regexp.QuoteMeta(guestPrefix) + `[a-z0-9]{8}:(\{\w+\})?`)
+// realKeyPrefix matches the prefix that key adds.
+var realKeyPrefix = regexp.MustCompile(regexp.QuoteMeta(sharedPrefix) + `[a-z0-9]{8}:(\{\w+\})?`)
 
-// tags has a short hash tag for each slot.
-var tags = sync.OnceValue(func() *[wire.Slots]string {
+// slotTags has a short hash tag for each slot.
+var slotTags = sync.OnceValue(func() *[wire.Slots]string {
 	var all [wire.Slots]string
 	for i, left := 0, wire.Slots; left > 0; i++ {
 		tag := strconv.FormatInt(int64(i), 36)
@@ -161,36 +161,36 @@ var tags = sync.OnceValue(func() *[wire.Slots]string {
 })
 
 // deleteKeys deletes the scenario's keys. Those that it cannot delete expire.
-func (g *guest) deleteKeys(ctx context.Context) {
+func (g *sharedCluster) deleteKeys(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	byPrimary := map[*member][][]string{}
 	for key := range g.written {
-		for i, own := range g.serves {
+		for i, own := range g.realSlots {
 			if _, is := slices.BinarySearch(own, wire.SlotOf(key)); is {
 				byPrimary[g.c.members[i]] = append(byPrimary[g.c.members[i]], []string{"DEL", key})
 			}
 		}
 	}
 	for m, commands := range byPrimary {
-		if conn, err := wire.Dial(access.With(wire.Through(ctx, nil), m.way), m.Addr()); err == nil {
+		if conn, err := wire.Dial(access.With(wire.Through(ctx, nil), m.access), m.Addr()); err == nil {
 			conn.Pipeline(ctx, commands...)
 			conn.Close()
 		}
 	}
 }
 
-// adoptAsGuest runs the scenario on a cluster that others use.
-func (w *World) adoptAsGuest(s catalogue.Shape) error {
+// adoptShared runs the scenario on a shared cluster.
+func (w *World) adoptShared(s catalogue.Shape) error {
 	started, err := w.pool.find(w.ctx, s)
 	if err != nil {
 		return err
 	}
-	w.cluster, err = adoptAsGuest(wire.Through(w.ctx, nil), started, s, w.pool.allowed, w.scenario.Harmless())
+	w.cluster, err = adoptShared(wire.Through(w.ctx, nil), started, s, w.pool.allowed, w.scenario.Harmless())
 	if err != nil {
 		return err
 	}
-	w.began, w.ctx = time.Now(), wire.Through(w.ctx, w.cluster.guest.lens)
+	w.began, w.ctx = time.Now(), wire.Through(w.ctx, w.cluster.shared.newTranslator)
 	if w.recorder != nil {
 		w.recorder.start(w)
 	}

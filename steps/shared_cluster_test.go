@@ -152,7 +152,7 @@ func TestGuest(t *testing.T) {
 		t.Error("the cluster is not what it was")
 	}
 	for _, n := range nodes[:primaries] {
-		if left := do(n, "KEYS", guestPrefix+"*"); len(left.Items) > 0 {
+		if left := do(n, "KEYS", sharedPrefix+"*"); len(left.Items) > 0 {
 			t.Errorf("%s is left on %s", left, n.Addr())
 		}
 	}
@@ -160,9 +160,9 @@ func TestGuest(t *testing.T) {
 
 // TestGuestRequests checks which requests reach a cluster that others use, and that they use only the suite's keys.
 func TestGuestRequests(t *testing.T) {
-	g := &guest{c: &cluster{shape: catalogue.Shape{Primaries: 1}, members: []*member{{}}}, id: "abcdefgh",
-		allowed: ownKeys, theirs: map[int]int{}, ours: map[int]int{}, written: map[string]bool{}}
-	g.serves = [][]int{slotsIn([]wire.SlotRange{{From: 100, To: 200}})}
+	g := &sharedCluster{c: &cluster{shape: catalogue.Shape{Primaries: 1}, members: []*member{{}}}, id: "abcdefgh",
+		allowed: ownKeys, toReal: map[int]int{}, toScenario: map[int]int{}, written: map[string]bool{}}
+	g.realSlots = [][]int{slotsIn([]wire.SlotRange{{From: 100, To: 200}})}
 	for _, command := range []string{
 		"FLUSHALL", "FLUSHDB", "CONFIG SET x y", "CLUSTER FAILOVER", "CLUSTER RESET", "CLUSTER FORGET x",
 		"CLUSTER SETSLOT 1 STABLE", "SHUTDOWN", "DEBUG SLEEP 1", "REPLICAOF NO ONE", "MIGRATE a b",
@@ -170,11 +170,11 @@ func TestGuestRequests(t *testing.T) {
 		`EVAL "return redis.call('del','theirs')" 0`, `EVAL "return redis.call('del',KEYS[1],'theirs')" 1 a`,
 		`EVAL "local f = redis.call return f('del','theirs')" 0`, "ACL SETUSER x", "HELLO 3 AUTH a b", "CLIENT KILL x",
 	} {
-		args, err := words(command)
+		args, err := splitCommand(command)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if sent, _, err := g.lens().Request(args); err == nil {
+		if sent, _, err := g.newTranslator().Request(args); err == nil {
 			t.Errorf("%s is sent as %q", command, sent)
 		}
 	}
@@ -183,11 +183,11 @@ func TestGuestRequests(t *testing.T) {
 		"EVAL \"return redis.call('get',KEYS[1])\" 1 a": 1, "SORT a LIMIT 0 1 STORE b": 2, "BITOP NOT a b": 2,
 		"BLPOP a b 0": 2, "OBJECT ENCODING a": 1, "CLUSTER KEYSLOT a": 0, "GEORADIUS a 1 1 1 m STORE b": 2,
 	} {
-		args, _ := words(command)
-		sent, _, err := g.lens().Request(args)
+		args, _ := splitCommand(command)
+		sent, _, err := g.newTranslator().Request(args)
 		own := 0
 		for _, word := range sent {
-			if strings.HasPrefix(word, guestPrefix+"abcdefgh:{") {
+			if strings.HasPrefix(word, sharedPrefix+"abcdefgh:{") {
 				own++
 				if slot := wire.SlotOf(word); slot < 100 || slot > 200 {
 					t.Errorf("%s is in slot %d", word, slot)

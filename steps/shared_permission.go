@@ -9,12 +9,12 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// permission is what the suite may do to a cluster that it did not start. Each level includes those before it.
+// permission is what the harness may do to a cluster that it did not start. Each level includes those before it.
 type permission int
 
 const (
 	readOnly    permission = iota // only read
-	ownKeys                       // write keys with the suite's prefix, which expire
+	ownKeys                       // write keys with the harness's prefix, which expire
 	destructive                   // flush, reset and reconfigure
 )
 
@@ -39,8 +39,8 @@ func (p permission) flag() string {
 	return [...]string{"", "--own-keys (keys below a prefix of its own) allows that", "--destructive allows that"}[p]
 }
 
-// anyShape matches the steps that hold on a cluster of any size that others use: they name nodes, keys and slots by
-// their role in the scenario and do not depend on how many there are.
+// anyShape matches the steps that hold on a shared cluster of any size: they refer to nodes, keys and slots by their
+// role in the scenario.
 var anyShape = regexp.MustCompile(`^(within \d+ node timeouts? )?(` + strings.Join([]string{
 	`a cluster of \d+ primar(y|ies)( with \d+ replicas? each)?`,
 	`a node that serves every slot`,
@@ -79,8 +79,8 @@ var anyShape = regexp.MustCompile(`^(within \d+ node timeouts? )?(` + strings.Jo
 var writers = regexp.MustCompile(
 	`^(within \d+ node timeouts? )?(keys? .* holds? |a value written |a cluster client writes |a client that knows only )`)
 
-// permissionToFit reports whether the scenario can run on a cluster of any shape that others use, and the permission it
-// needs there.
+// permissionToFit returns the permission that a scenario needs on a shared cluster, and whether it can run on one of
+// any shape.
 func permissionToFit(s *catalogue.Scenario) (permission, bool) {
 	if s.Shape.Nodes() == 0 || s.Shape.Strangers > 0 || s.Shape.Spares > 0 ||
 		s.Shape.Demands != (catalogue.Demands{}) || len(s.Needs) > 0 {
@@ -118,7 +118,7 @@ func permissionToFit(s *catalogue.Scenario) (permission, bool) {
 	return needed, needed < destructive
 }
 
-// neededPermission returns the permission that the scenario needs on a cluster that the suite did not start.
+// neededPermission returns the permission that the scenario needs on a cluster that the harness did not start.
 func neededPermission(s *catalogue.Scenario) permission {
 	if needed, fits := permissionToFit(s); fits {
 		return needed
@@ -132,13 +132,13 @@ func neededPermission(s *catalogue.Scenario) permission {
 // permissionFor returns the permission that a request needs.
 func permissionFor(args []string) permission {
 	name := commandName(args)
-	kind, known := requestKinds[name]
+	command, known := sharedCommands[name]
 	switch {
 	case strings.HasPrefix(name, "NO-SUCH"):
 		return readOnly
 	case !known || usesOtherKeys(args):
 		return destructive
-	case kind.writes:
+	case command.writes:
 		return ownKeys
 	case name == "HELLO" && len(args) > 2: // it may log in as another user
 		return destructive

@@ -10,28 +10,27 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// lens returns the translation for one connection.
-func (g *guest) lens() wire.Lens { return &guestLens{guest: g} }
+func (g *sharedCluster) newTranslator() wire.Lens { return &translator{sharedCluster: g} }
 
-// guestLens translates the requests and replies of one connection.
-type guestLens struct {
-	*guest
+// translator translates the requests and replies of one connection.
+type translator struct {
+	*sharedCluster
 	queueing bool     // between MULTI and EXEC
 	queued   []string // keys that EXEC may write
 }
 
 // Request implements wire.Lens: it maps keys, and adds an expiry to those that are written.
-func (l *guestLens) Request(args []string) (sent []string, behind [][]string, err error) {
+func (l *translator) Request(args []string) (sent []string, behind [][]string, err error) {
 	name := commandName(args)
 	if needed := permissionFor(args); needed > l.allowed && !l.trusted {
 		return nil, nil,
 			&unsupported{fmt.Sprintf("%s is not sent to a cluster that others use; %s", name, needed.flag())}
 	}
-	kind := requestKinds[name]
+	command := sharedCommands[name]
 	sent = slices.Clone(args)
 	var keys []string
-	if kind.keys != nil {
-		for _, place := range kind.keys(args) {
+	if command.keys != nil {
+		for _, place := range command.keys(args) {
 			sent[place] = l.key(args[place])
 			keys = append(keys, sent[place])
 		}
@@ -48,14 +47,14 @@ func (l *guestLens) Request(args []string) (sent []string, behind [][]string, er
 		return sent, nil, nil
 	case "RESET":
 		l.queueing, l.queued = false, nil
-		if login := l.c.members[0].way.Login(); login != nil { // the scenario does not log in itself
+		if login := l.c.members[0].access.Login(); login != nil { // the scenario does not log in itself
 			return sent, [][]string{login}, nil
 		}
 		return sent, nil, nil
 	case "SPUBLISH", "SSUBSCRIBE", "SUNSUBSCRIBE":
 		return sent, nil, nil // channels need no expiry
 	}
-	if !kind.writes {
+	if !command.writes {
 		return sent, nil, nil
 	}
 	if l.queueing {
@@ -69,7 +68,7 @@ func (l *guestLens) Request(args []string) (sent []string, behind [][]string, er
 	return sent, ends, nil
 }
 
-// expiresEarlier reports whether a SET has an expiry of its own that is not after the suite's.
+// expiresEarlier reports whether a SET has its own expiry of at most sharedExpiry.
 func expiresEarlier(args []string) bool {
 	const firstOption = 3 // SET key value
 	if commandName(args) != "SET" {
@@ -79,28 +78,28 @@ func expiresEarlier(args []string) bool {
 		life := number(args[i+1])
 		switch strings.ToUpper(args[i]) {
 		case "EX":
-			return 0 < life && life <= number(guestExpiry)
+			return 0 < life && life <= number(sharedExpiry)
 		case "PX":
-			return 0 < life && life <= 1000*number(guestExpiry)
+			return 0 < life && life <= 1000*number(sharedExpiry)
 		}
 	}
 	return false
 }
 
-// expire returns commands that let keys expire even if the run is killed.
-func (l *guestLens) expire(keys []string) (all [][]string) {
+// expire returns the commands that make keys expire, in case the run is killed.
+func (l *translator) expire(keys []string) (all [][]string) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	for _, key := range keys {
 		l.written[key] = true
-		all = append(all, []string{"EXPIRE", key, guestExpiry})
+		all = append(all, []string{"EXPIRE", key, sharedExpiry})
 	}
 	return all
 }
 
 // Raw implements wire.Lens for requests that a scenario writes as bytes. They keep their form. The expiry for written
 // keys is appended; its reply stays unread, since such a connection is used once.
-func (l *guestLens) Raw(b []byte) ([]byte, error) {
+func (l *translator) Raw(b []byte) ([]byte, error) {
 	requests, whole := rawRequests(b)
 	if !whole {
 		if l.trusted {
@@ -133,25 +132,25 @@ func (l *guestLens) Raw(b []byte) ([]byte, error) {
 // redirected matches a redirection and its slot.
 var redirected = regexp.MustCompile(`^(MOVED|ASK) (\d+) `)
 
-// Reply implements wire.Lens: it maps keys and slots back to the scenario's. A redirection without a host means the
-// host of the node that answered; such a cluster has all its nodes there.
-func (l *guestLens) Reply(v wire.Value) wire.Value {
+// Reply implements wire.Lens: it maps keys and slots back to the scenario's. It completes a redirection without a host,
+// since all nodes of such a cluster are on the same host.
+func (l *translator) Reply(v wire.Value) wire.Value {
 	if m := redirected.FindStringSubmatch(v.Text); v.IsError() && m != nil {
 		l.mutex.Lock()
 		defer l.mutex.Unlock()
-		if ours, known := l.ours[number(m[2])]; known {
+		if slot, known := l.toScenario[number(m[2])]; known {
 			to := v.Text[len(m[0]):]
 			if strings.HasPrefix(to, ":") {
 				to = l.c.members[0].host() + to
 			}
-			v.Text = m[1] + " " + itoa(ours) + " " + to
+			v.Text = m[1] + " " + itoa(slot) + " " + to
 		}
 		return v
 	}
 	return v.With(func(text string) string {
-		if !strings.Contains(text, guestPrefix) {
+		if !strings.Contains(text, sharedPrefix) {
 			return text
 		}
-		return ownName.ReplaceAllString(text, "")
+		return realKeyPrefix.ReplaceAllString(text, "")
 	})
 }

@@ -9,17 +9,17 @@ import (
 
 func (w *World) aclStatements() []sentence {
 	return []sentence{
-		{`by the rules of a user, node ` + one + ` refuses:`, w.rulesRefuse},
-		{`ACL LOG on node ` + one + ` has the entries:`, w.deniedAre},
+		{`by the rules of a user, node ` + one + ` refuses:`, w.aclRefuses},
+		{`ACL LOG on node ` + one + ` has the entries:`, w.aclLogHas},
 	}
 }
 
-// refusal matches what ACL DRYRUN says about a request that is not allowed.
-var refusal = regexp.MustCompile(` no permissions to (?:run|access) the '(.*)' (command|key|channel)$`)
+// aclDenial matches what ACL DRYRUN says about a request that is not allowed.
+var aclDenial = regexp.MustCompile(` no permissions to (?:run|access) the '(.*)' (command|key|channel)$`)
 
-// rulesRefuse gives a new user the rules of each row, and compares what ACL DRYRUN refuses of its command: "nothing",
-// "command get", "key hello" or "channel news".
-func (w *World) rulesRefuse(name string, table *godog.Table) error {
+// aclRefuses gives a new user the rules of each row, and checks what ACL DRYRUN denies: "nothing", "command get", "key
+// hello" or "channel news".
+func (w *World) aclRefuses(name string, table *godog.Table) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func (w *World) rulesRefuse(name string, table *godog.Table) error {
 			return err
 		}
 		got := reply.Text
-		if found := refusal.FindStringSubmatch(got); found != nil {
+		if found := aclDenial.FindStringSubmatch(got); found != nil {
 			got = found[2] + " " + found[1]
 		} else if got == "OK" {
 			got = "nothing"
@@ -52,8 +52,8 @@ func (w *World) rulesRefuse(name string, table *godog.Table) error {
 	return err
 }
 
-// deniedAre compares the entries of ACL LOG, newest first, with the rows of a table. Its head has the names of fields.
-func (w *World) deniedAre(name string, table *godog.Table) error {
+// aclLogHas compares the entries of ACL LOG, newest first, with a table whose header names the fields.
+func (w *World) aclLogHas(name string, table *godog.Table) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err

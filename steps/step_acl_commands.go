@@ -7,28 +7,28 @@ import (
 	"strings"
 )
 
-// Steps that check what the rules of users mean for every command that COMMAND names.
+// Steps that check ACL rules against every command that COMMAND lists.
 
 func (w *World) aclCommandStatements() []sentence {
 	return []sentence{
 		{`by the rules of users, node ` + one + ` allows and refuses every command as COMMAND describes it`,
-			w.rulesFitCommands},
+			w.aclMatchesCommands},
 	}
 }
 
-// described is a request with the least number of words, and what COMMAND says about it.
-type described struct {
+// commandSpec is a command's shortest request, with what COMMAND says about it.
+type commandSpec struct {
 	name          string // "get", or "config|get"
 	request       []string
 	categories    []string
-	isFree        bool // every user may send it
+	noAuth        bool // every user may send it
 	hasKeys       bool
 	reads, writes bool // the values of its keys
 	varies        bool // whether it reads and writes depends on its arguments
 }
 
-// describedBy returns a request for each command and subcommand that the node knows.
-func (w *World) describedBy(m *member) (all []*described, err error) {
+// commandSpecs returns a request for each command and subcommand that the node knows.
+func (w *World) commandSpecs(m *member) (all []*commandSpec, err error) {
 	reply, err := w.ask(m, "COMMAND")
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (w *World) describedBy(m *member) (all []*described, err error) {
 			case len(row.Items[9].Items) > 0:
 				add(row.Items[9].Items)
 			default:
-				all = append(all, describe(row))
+				all = append(all, parseCommandSpec(row))
 			}
 		}
 	}
@@ -50,12 +50,12 @@ func (w *World) describedBy(m *member) (all []*described, err error) {
 	return all, w.check(m.name, len(all) >= least, fmt.Sprintf("%d commands", len(all)), fmt.Sprintf("%d", least))
 }
 
-// describe reads a row of COMMAND.
-func describe(row wireValue) *described {
-	c := &described{name: row.Items[0].Text, request: strings.Split(row.Items[0].Text, "|")}
+// parseCommandSpec reads a row of COMMAND.
+func parseCommandSpec(row wireValue) *commandSpec {
+	c := &commandSpec{name: row.Items[0].Text, request: strings.Split(row.Items[0].Text, "|")}
 	arity, _ := row.Items[1].Int()
 	c.fill(int(max(arity, -arity)))
-	c.isFree = slices.Contains(textsOf(row.Items[2]), "no_auth")
+	c.noAuth = slices.Contains(textsOf(row.Items[2]), "no_auth")
 	for _, category := range textsOf(row.Items[6]) {
 		c.categories = append(c.categories, strings.TrimPrefix(category, "@"))
 	}
@@ -69,14 +69,14 @@ func describe(row wireValue) *described {
 }
 
 // fill makes a request longer. "1" is valid as the number of keys.
-func (c *described) fill(length int) {
+func (c *commandSpec) fill(length int) {
 	for len(c.request) < length {
 		c.request = append(c.request, "1")
 	}
 }
 
 // addKeys puts keys where a key specification has them. Keys after a keyword are optional, except those of XREAD.
-func (c *described) addKeys(spec wireValue) {
+func (c *commandSpec) addKeys(spec wireValue) {
 	flags := fieldOf(spec, "flags")
 	if slices.Contains(textsOf(flags), "not_key") {
 		return
@@ -135,24 +135,26 @@ func intOf(v wireValue, outer, name string) int {
 	return int(n)
 }
 
-// dryRun is a request that a user with these rules tries, and what is refused of it: "nothing", "command" or "key".
+// dryRun is a case for ACL DRYRUN: the user's rules, a request, and the expected denial ("nothing", "command" or
+// "key").
 type dryRun struct {
 	rules   string
 	request []string
 	refused string
 }
 
-// rulesFitCommands gives a user rules about names, categories and keys, and compares what ACL DRYRUN says with COMMAND.
-func (w *World) rulesFitCommands(name string) error {
+// aclMatchesCommands gives a user rules about names, categories and keys, and compares what ACL DRYRUN says with
+// COMMAND.
+func (w *World) aclMatchesCommands(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	all, err := w.describedBy(m)
+	all, err := w.commandSpecs(m)
 	if err != nil {
 		return err
 	}
-	for runs := range slices.Chunk(slices.Concat(runsOfAll(all), runsOfEach(all)), 500) {
+	for runs := range slices.Chunk(slices.Concat(keyAndCategoryRuns(all), commandNameRuns(all)), 500) {
 		if err := w.dryRun(m, runs); err != nil {
 			return err
 		}
@@ -161,10 +163,10 @@ func (w *World) rulesFitCommands(name string) error {
 	return err
 }
 
-// dryRun sends them in one pipeline.
+// dryRun checks cases in one pipeline.
 func (w *World) dryRun(m *member, runs []dryRun) error {
 	var requests [][]string
-	var of []*dryRun // the one of each request, or nil for ACL SETUSER
+	var of []*dryRun // the case of each request, or nil for ACL SETUSER
 	for i := range runs {
 		t := &runs[i]
 		if i == 0 || t.rules != runs[i-1].rules {
@@ -186,7 +188,7 @@ func (w *World) dryRun(m *member, runs []dryRun) error {
 			continue
 		}
 		got := "nothing"
-		if found := refusal.FindStringSubmatch(reply.Text); found != nil {
+		if found := aclDenial.FindStringSubmatch(reply.Text); found != nil {
 			got = found[2]
 		}
 		if err := w.check(m.name, got == of[i].refused, got,
@@ -197,9 +199,9 @@ func (w *World) dryRun(m *member, runs []dryRun) error {
 	return nil
 }
 
-// runsOfAll tries every command with rules about keys, and with each category.
-func runsOfAll(all []*described) (runs []dryRun) {
-	try := func(rules, what string, refuses func(c *described) bool) {
+// keyAndCategoryRuns tries every command with rules about keys, and with each category.
+func keyAndCategoryRuns(all []*commandSpec) (runs []dryRun) {
+	try := func(rules, what string, refuses func(c *commandSpec) bool) {
 		for _, c := range all {
 			refused := "nothing"
 			if refuses(c) {
@@ -210,10 +212,10 @@ func runsOfAll(all []*described) (runs []dryRun) {
 			}
 		}
 	}
-	try("+@all &* ~other*", "key", func(c *described) bool { return c.hasKeys })
-	try("+@all &* %R~*", "key", func(c *described) bool { return c.writes })
-	try("+@all &* %W~*", "key", func(c *described) bool { return c.reads })
-	try("+@all &* %R~* %W~other*", "key", func(c *described) bool { return c.writes })
+	try("+@all &* ~other*", "key", func(c *commandSpec) bool { return c.hasKeys })
+	try("+@all &* %R~*", "key", func(c *commandSpec) bool { return c.writes })
+	try("+@all &* %W~*", "key", func(c *commandSpec) bool { return c.reads })
+	try("+@all &* %R~* %W~other*", "key", func(c *commandSpec) bool { return c.writes })
 	categories := map[string]bool{}
 	for _, c := range all {
 		for _, category := range c.categories {
@@ -221,15 +223,15 @@ func runsOfAll(all []*described) (runs []dryRun) {
 		}
 	}
 	for _, category := range slices.Sorted(maps.Keys(categories)) {
-		has := func(c *described) bool { return slices.Contains(c.categories, category) }
-		try("~* &* +@"+category, "command", func(c *described) bool { return !c.isFree && !has(c) })
-		try("~* &* +@all -@"+category, "command", func(c *described) bool { return !c.isFree && has(c) })
+		has := func(c *commandSpec) bool { return slices.Contains(c.categories, category) }
+		try("~* &* +@"+category, "command", func(c *commandSpec) bool { return !c.noAuth && !has(c) })
+		try("~* &* +@all -@"+category, "command", func(c *commandSpec) bool { return !c.noAuth && has(c) })
 	}
 	return runs
 }
 
-// runsOfEach tries each command, and the one after it in the list, with rules about its name.
-func runsOfEach(all []*described) (runs []dryRun) {
+// commandNameRuns tries each command, and the one after it in the list, with rules about its name.
+func commandNameRuns(all []*commandSpec) (runs []dryRun) {
 	refusedIf := func(refused bool, what string) string {
 		if refused {
 			return what
@@ -242,10 +244,10 @@ func runsOfEach(all []*described) (runs []dryRun) {
 		selectors := "(&* ~other +" + c.name + ") (" + without + ")"
 		runs = append(runs,
 			dryRun{only, c.request, "nothing"},
-			dryRun{only, next.request, refusedIf(!next.isFree, "command")},
-			dryRun{without, c.request, refusedIf(!c.isFree, "command")},
+			dryRun{only, next.request, refusedIf(!next.noAuth, "command")},
+			dryRun{without, c.request, refusedIf(!c.noAuth, "command")},
 			dryRun{without, next.request, "nothing"},
-			dryRun{selectors, c.request, refusedIf(!c.isFree && c.hasKeys, "key")},
+			dryRun{selectors, c.request, refusedIf(!c.noAuth && c.hasKeys, "key")},
 			dryRun{selectors, next.request, "nothing"})
 	}
 	return runs

@@ -40,8 +40,8 @@ func (w *World) readAppendOnlyFile(name string) (f appendOnlyFile, err error) {
 	if err != nil {
 		return f, err
 	}
-	files, can := m.Node.(target.FileEditor)
-	if !can {
+	files, ok := m.Node.(target.FileEditor)
+	if !ok {
 		return f, &unsupported{"the target cannot change a node's files"}
 	}
 	const dir = "appendonlydir/"
@@ -57,20 +57,20 @@ func (w *World) readAppendOnlyFile(name string) (f appendOnlyFile, err error) {
 	return f, err
 }
 
-// cutAppendOnlyFile removes the last bytes of a node's append-only file, as a crash while the node writes. The node has
-// to be down.
+// cutAppendOnlyFile removes the last bytes of the append-only file of a node that is down, as a crash during a write
+// would.
 func (w *World) cutAppendOnlyFile(name string, count int) error {
 	f, err := w.readAppendOnlyFile(name)
 	if err != nil {
 		return err
 	}
 	if len(f.content) < count {
-		return nonsense("%s of node %s has only %d bytes", f.name, name, len(f.content))
+		return invalidStep("%s of node %s has only %d bytes", f.name, name, len(f.content))
 	}
 	return f.files.WriteFile(f.name, f.content[:len(f.content)-count])
 }
 
-// continueAppendOnlyFile appends commands, as if the node had run them long ago. The node has to be down.
+// continueAppendOnlyFile appends commands to the append-only file of a node that is down.
 func (w *World) continueAppendOnlyFile(name string, table *godog.Table) error {
 	f, err := w.readAppendOnlyFile(name)
 	if err != nil {

@@ -15,20 +15,22 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
+// Steps in which a stranger, a node that the cluster does not know, connects to the bus port.
+
 func (w *World) busActions() []sentence {
 	return []sentence{
 		{`a stranger sends node ` + one + ` a PING on the bus`, w.strangerPings},
-		{`a stranger sends node ` + one + ` bytes that are no frame`, w.strangerSendsNonsense},
+		{`a stranger sends node ` + one + ` bytes that are no frame`, w.strangerSendsGarbage},
 		{`a stranger sends node ` + one + ` a PING of an unknown version on the bus`, w.strangerSendsOtherVersion},
 		{`a stranger sends node ` + one + ` (a .+) that (.+)`, w.strangerSendsMalformed},
-		{`a stranger asks node ` + one + ` to meet (\d+) nodes? that (?:is|are) not there`, w.strangerIntroduces},
-		{`a stranger opens (\d+) links to node ` + one + ` and says nothing`, w.strangerSaysNothing},
+		{`a stranger asks node ` + one + ` to meet (\d+) nodes? that (?:is|are) not there`, w.strangerSendsMeets},
+		{`a stranger opens (\d+) links to node ` + one + ` and says nothing`, w.strangerOpensIdleLinks},
 	}
 }
 
 func (w *World) busStatements() []sentence {
 	return []sentence{
-		{`the PONG names node ` + one + `, its slots, its ports and its epochs`, w.pongIsOf},
+		{`the PONG names node ` + one + `, its slots, its ports and its epochs`, w.pongDescribes},
 		{`the link is closed`, w.linkIsClosed},
 		{`the link is still open and a PING on it is answered`, w.linkIsOpen},
 	}
@@ -61,14 +63,14 @@ func (w *World) strangerSends(name string, bytes []byte) (err error) {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	if w.bus.link, err = dialBus(ctx, m); err != nil {
-		return w.silence(m, err)
+		return w.noAnswer(m, err)
 	}
 	w.bus.in = bus.NewReader(w.bus.link)
 	_, err = w.bus.link.Write(bytes)
-	return w.silence(m, err)
+	return w.noAnswer(m, err)
 }
 
 func (w *World) strangerPings(name string) error {
@@ -87,10 +89,10 @@ func (w *World) readPong(name string) error {
 	return w.check(name, pong.Type == bus.Pong, "a "+pong.Type.String(), "a PONG on the same link")
 }
 
-func (w *World) strangerSendsNonsense(name string) error {
-	nonsense := strangerPing()
-	copy(nonsense, "HTTP")
-	return w.strangerSends(name, nonsense)
+func (w *World) strangerSendsGarbage(name string) error {
+	garbage := strangerPing()
+	copy(garbage, "HTTP")
+	return w.strangerSends(name, garbage)
 }
 
 func (w *World) strangerSendsOtherVersion(name string) error {
@@ -106,21 +108,23 @@ var malformed = map[string]func() []byte{
 		binary.BigEndian.PutUint16(b[14:], 3)
 		return b
 	},
-	"ping that ends in the head of an extension":   func() []byte { return extended(0, 0, 0, 24) },
-	"ping that ends in the length of an extension": func() []byte { return extended(0, 0, 0) },
+	"ping that ends in the head of an extension":   func() []byte { return pingWithExtension(0, 0, 0, 24) },
+	"ping that ends in the length of an extension": func() []byte { return pingWithExtension(0, 0, 0) },
 	"ping that ends in the text of an extension": func() []byte {
-		return extended(0, 0, 0, 24, 0, 0, 0, 0, 'h', 'o', 's', 't', '.', 'a', 'b', 'c')
+		return pingWithExtension(0, 0, 0, 24, 0, 0, 0, 0, 'h', 'o', 's', 't', '.', 'a', 'b', 'c')
 	},
-	"ping that carries an extension without a length": func() []byte { return extended(0, 0, 0, 0, 0, 0, 0, 0) },
+	"ping that carries an extension without a length": func() []byte {
+		return pingWithExtension(0, 0, 0, 0, 0, 0, 0, 0)
+	},
 	"fail frame that names half a node": func() []byte {
 		f := strangerFrame(bus.Fail)
 		f.About = bus.NewID()
-		return cutShort(f, 20)
+		return truncated(f, 20)
 	},
 	"update frame that ends in its slots": func() []byte {
 		f := strangerFrame(bus.Update)
 		f.About = bus.NewID()
-		return cutShort(f, 1)
+		return truncated(f, 1)
 	},
 	"publish frame that says its channel is longer than all of it": func() []byte {
 		f := strangerFrame(bus.Publish)
@@ -129,7 +133,7 @@ var malformed = map[string]func() []byte{
 		binary.BigEndian.PutUint32(b[bus.HeaderBytes:], 1<<30)
 		return b
 	},
-	"publish frame that ends in its lengths": func() []byte { return cutShort(strangerFrame(bus.Publish), 4) },
+	"publish frame that ends in its lengths": func() []byte { return truncated(strangerFrame(bus.Publish), 4) },
 	"vote request that carries what it should not": func() []byte {
 		f := strangerFrame(bus.VoteRequest)
 		f.Payload = make([]byte, 100)
@@ -151,15 +155,15 @@ var malformed = map[string]func() []byte{
 	},
 }
 
-// extended returns a ping that announces one extension, followed by these bytes.
-func extended(extension ...byte) []byte {
+// pingWithExtension returns a ping that announces one extension, followed by these bytes.
+func pingWithExtension(extension ...byte) []byte {
 	f := strangerFrame(bus.Ping)
 	f.Message, f.Extensions, f.Payload = bus.MessageExtends, 1, extension
 	return f.Bytes()
 }
 
-// cutShort returns the frame without its last bytes and with a matching length.
-func cutShort(f bus.Frame, bytes int) []byte {
+// truncated returns the frame without its last bytes and with a matching length.
+func truncated(f bus.Frame, bytes int) []byte {
 	b := f.Bytes()
 	b = b[:len(b)-bytes]
 	binary.BigEndian.PutUint32(b[4:], uint32(len(b)))
@@ -169,14 +173,14 @@ func cutShort(f bus.Frame, bytes int) []byte {
 func (w *World) strangerSendsMalformed(name, what, flaw string) error {
 	make := malformed[what[len("a "):]+" that "+flaw]
 	if make == nil {
-		return nonsense("unknown frame: %s that %s", what, flaw)
+		return invalidStep("unknown frame: %s that %s", what, flaw)
 	}
 	return w.strangerSends(name, make())
 }
 
-// strangerIntroduces sends one MEET for each of the missing nodes, each with another port without a listener. Every
-// MEET has its own link, because Valkey assigns a link to the node that met on it. The PONGs show that they were read.
-func (w *World) strangerIntroduces(name string, nodes int) error {
+// strangerSendsMeets sends MEETs from nodes that do not exist, each with another unused port. Every MEET has its own
+// link, because Valkey assigns a link to the node that met on it. The PONGs show that they were read.
+func (w *World) strangerSendsMeets(name string, nodes int) error {
 	for i := range nodes {
 		f := strangerFrame(bus.Meet)
 		f.Port, f.BusPort = uint16(i+1), 1
@@ -191,28 +195,28 @@ func (w *World) strangerIntroduces(name string, nodes int) error {
 	return nil
 }
 
-// strangerSaysNothing opens idle links that last until the scenario ends.
-func (w *World) strangerSaysNothing(links int, name string) error {
+// strangerOpensIdleLinks opens idle links that last until the scenario ends.
+func (w *World) strangerOpensIdleLinks(links int, name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	for range links {
 		link, err := dialBus(ctx, m)
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		w.bus.idle = append(w.bus.idle, link)
 	}
 	return nil
 }
 
-func (w *World) pongIsOf(name string) error {
+func (w *World) pongDescribes(name string) error {
 	m, err := w.node(name)
 	if err != nil || w.bus.pong == nil {
-		return nonsense("there is no PONG, or no node %s", name)
+		return invalidStep("there is no PONG, or no node %s", name)
 	}
 	v, err := w.view(m)
 	if err != nil {
@@ -220,7 +224,7 @@ func (w *World) pongIsOf(name string) error {
 	}
 	info, err := m.info(w.ctx, "CLUSTER", "INFO")
 	if err != nil {
-		return w.silence(m, err)
+		return w.noAnswer(m, err)
 	}
 	line, _ := v.line(name)
 	want := bus.Frame{Sender: m.id, Slots: line.Slots, Port: uint16(line.Port), BusPort: uint16(line.BusPort),
@@ -228,11 +232,11 @@ func (w *World) pongIsOf(name string) error {
 	if line.HasFlag("slave") {
 		want.Flags = bus.FlagReplica
 	}
-	return w.checkEqual(name, identity(w.bus.pong), identity(&want))
+	return w.checkEqual(name, describeSender(w.bus.pong), describeSender(&want))
 }
 
-// identity returns the fields of a header that describe its sender.
-func identity(f *bus.Frame) string {
+// describeSender returns the fields of a header that describe its sender.
+func describeSender(f *bus.Frame) string {
 	role, state := "primary", "ok"
 	if f.Flags&bus.FlagReplica != 0 {
 		role = "replica"

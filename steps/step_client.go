@@ -14,7 +14,7 @@ const whichClient = `(a|the first|another) client`
 func (w *World) clientActions() []sentence {
 	return []sentence{
 		{whichClient + ` sends "([^"]*)" to node ` + one, w.sends},
-		{whichClient + ` sends "([^"]*)" to node ` + one + ` without waiting`, w.sendsAhead},
+		{whichClient + ` sends "([^"]*)" to node ` + one + ` without waiting`, w.sendsWithoutWaiting},
 		{whichClient + ` sends to node ` + one + `:`, w.sendsAll},
 		{whichClient + ` sends to node ` + one + ` in one pipeline:`, w.sendsPipeline},
 		{`the client follows the redirection`, w.followsRedirection},
@@ -49,7 +49,7 @@ func (w *World) command(text string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return words(resolved)
+	return splitCommand(resolved)
 }
 
 // nodeAndCommand returns the node of a step, and its command as words.
@@ -71,41 +71,41 @@ func (w *World) sends(which, command, name string) error {
 	return err
 }
 
-// sendsAhead sends a request whose reply comes later.
-func (w *World) sendsAhead(which, command, name string) error {
+// sendsWithoutWaiting sends a request whose reply comes later.
+func (w *World) sendsWithoutWaiting(which, command, name string) error {
 	m, args, err := w.nodeAndCommand(name, command)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	c := w.clientNamed(which)
 	conn, err := c.conn(ctx, m)
 	if err != nil {
-		return w.silence(m, err)
+		return w.noAnswer(m, err)
 	}
-	c.ahead = waiting{on: m, conn: conn, asked: args}
-	return w.silence(m, conn.Send(m.adaptRequest(args)...))
+	c.pending = pendingReply{on: m, conn: conn, request: args}
+	return w.noAnswer(m, conn.Send(m.adaptRequest(args)...))
 }
 
-// receives checks the reply to sendsAhead.
+// receives checks the reply to sendsWithoutWaiting.
 func (w *World) receives(which, want string) error {
-	x := &w.clientNamed(which).ahead
+	x := &w.clientNamed(which).pending
 	if x.conn == nil {
-		return nonsense("%s client has sent nothing without waiting", which)
+		return invalidStep("%s client has sent nothing without waiting", which)
 	}
-	if x.look(w.ctx, pollInterval); x.got == nil {
-		return w.check(x.on.name, false, x.absence(), want)
+	if x.receive(w.ctx, pollInterval); x.got == nil {
+		return w.check(x.on.name, false, x.whyNoReply(), want)
 	}
-	w.last = reply{x.on, x.asked, *x.got}
-	return w.judge(x.on, *x.got, want)
+	w.last = reply{x.on, x.request, *x.got}
+	return w.checkReply(x.on, *x.got, want)
 }
 
 func (w *World) replyIs(text string) error {
 	if w.last.from == nil {
-		return nonsense("nothing was sent yet")
+		return invalidStep("nothing was sent yet")
 	}
-	return w.judge(w.last.from, w.last.value, text)
+	return w.checkReply(w.last.from, w.last.value, text)
 }
 
 func (w *World) sendsAll(which, name string, table *godog.Table) error {
@@ -119,14 +119,14 @@ func (w *World) sendsAll(which, name string, table *godog.Table) error {
 		if err != nil {
 			return err
 		}
-		return inRow(command, w.judge(m, value, want))
+		return inRow(command, w.checkReply(m, value, want))
 	})
 }
 
 // eachRow calls do for each row of a table with the columns command and reply.
 func (w *World) eachRow(table *godog.Table, do func(command []string, want string) error) error {
 	if len(table.Rows) < 2 || table.Rows[0].Cells[0].Value != "command" || table.Rows[0].Cells[1].Value != "reply" {
-		return nonsense("the table wants the columns command and reply, and rows")
+		return invalidStep("the table needs the columns command and reply, and at least one row")
 	}
 	for _, row := range table.Rows[1:] {
 		command, err := w.command(row.Cells[0].Value)
@@ -165,7 +165,7 @@ func (w *World) sendsPipeline(which, name string, table *godog.Table) error {
 	values, err := w.clientNamed(which).pipeline(m, commands...)
 	for i := 0; i < len(values) && err == nil; i++ {
 		w.last = reply{m, commands[i], values[i]}
-		err = inRow(commands[i], w.judge(m, values[i], wants[i]))
+		err = inRow(commands[i], w.checkReply(m, values[i], wants[i]))
 	}
 	return err
 }
@@ -225,9 +225,9 @@ func (w *World) slotIsServedBy(slot int, name, _ string) error {
 			return err
 		}
 		if m == owner {
-			return w.judge(m, value, "null")
+			return w.checkReply(m, value, "null")
 		}
-		return w.judge(m, value, `error "MOVED `+itoa(slot)+` <`+name+`.addr>"`)
+		return w.checkReply(m, value, `error "MOVED `+itoa(slot)+` <`+name+`.addr>"`)
 	})
 }
 

@@ -23,13 +23,13 @@ func (w *World) goRedis() error {
 	for _, m := range w.cluster.members {
 		addrs = append(addrs, m.Addr())
 	}
-	way := access.Of(w.ctx)
+	settings := access.Of(w.ctx)
 	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: addrs, TLSConfig: way.TLS, Username: way.User, Password: string(way.Password),
+		Addrs: addrs, TLSConfig: settings.TLS, Username: settings.User, Password: string(settings.Password),
 		Protocol: 2, DisableIdentity: true,
 	})
 	defer rdb.Close()
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	return errors.Join(w.goRedisPipeline(ctx, rdb), w.goRedisTransaction(ctx, rdb), w.goRedisMSet(ctx, rdb))
 }

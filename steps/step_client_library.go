@@ -35,7 +35,7 @@ func (w *World) clientLibraryStatements() []sentence {
 	return []sentence{
 		{`the application writes (\d+) keys`, w.applicationWrites},
 		{`the application writes (\d+) keys of slots (\d+)-(\d+)`, w.applicationWritesSlots},
-		{`the application writes every one of the keys anew`, w.applicationWritesAnew},
+		{`the application writes every one of the keys anew`, w.applicationOverwrites},
 		{`the application reads every one of the keys back`, w.applicationReads},
 		{`the application writes and reads (\d+) keys tagged "([^"]*)" in one pipeline, and in one MSET and one MGET`,
 			w.applicationBatches},
@@ -78,7 +78,7 @@ func missingLibrary(need string) string {
 	return l.Missing()
 }
 
-// lookForLibraries checks at the same time whether the libraries of all scenarios are there.
+// lookForLibraries checks in parallel whether the libraries of all scenarios are installed.
 func lookForLibraries(chosen catalogue.Catalogue) {
 	needed := map[string]bool{}
 	for _, s := range chosen {
@@ -147,7 +147,7 @@ func (w *World) openLibrary(l clients.Library, seed string, reads clients.Reads)
 // application returns the scenario's first application.
 func (w *World) application() (*application, error) {
 	if len(w.libraries.all) == 0 {
-		return nil, nonsense("there is no application; begin with a Given that asks for one")
+		return nil, invalidStep("there is no application; create one with a Given step")
 	}
 	return w.libraries.all[0], nil
 }
@@ -197,8 +197,8 @@ func (w *World) applicationWritesSlots(count, from, to int) error {
 	return w.applicationWritesAll()
 }
 
-// applicationWritesAnew gives each key a new value, so that lost writes show.
-func (w *World) applicationWritesAnew() error {
+// applicationOverwrites gives each key a new value, so that lost writes show.
+func (w *World) applicationOverwrites() error {
 	w.libraries.round++
 	for i, key := range w.data.keys() {
 		w.data.values[key] = fmt.Sprintf("value %d of round %d", i, w.libraries.round)
@@ -269,7 +269,7 @@ func (w *World) applicationBatches(count int, tag string) error {
 	return w.checkEqual("", fmt.Sprintf("%q", got), fmt.Sprintf("%q", append(values, "")))
 }
 
-// applicationReceives publishes until another client receives the message: it cannot see when that client has
+// applicationReceives publishes until another client receives the message, since it cannot see when that client has
 // subscribed. On a busy machine the client may receive several at once.
 func (w *World) applicationReceives() error {
 	publisher, err := w.application()
@@ -310,7 +310,7 @@ func (w *World) applicationWorks(p retryPolicy) error {
 	if err != nil {
 		return err
 	}
-	w.traffic = startTraffic(func() {}, w.data.keys(), []storer{a}, p)
+	w.traffic = startTraffic(func() {}, w.data.keys(), []keyValueClient{a}, p)
 	return nil
 }
 
@@ -320,7 +320,7 @@ func (w *World) replicaHits() (map[string]int, error) {
 	err := w.eachReplica(func(replica, _ *member) error {
 		fields, err := replica.info(w.ctx, "INFO", "stats")
 		if err != nil {
-			return w.silence(replica, err)
+			return w.noAnswer(replica, err)
 		}
 		text := fields["keyspace_hits"]
 		hits[replica.name], err = strconv.Atoi(text)

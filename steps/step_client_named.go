@@ -10,8 +10,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Steps with several clients that have names. Each has one connection, on which it receives replies, messages and
-// invalidations in their order.
+// Steps with several named clients. Each has one connection, on which it receives replies, messages and invalidations
+// in order.
 
 func (w *World) namedClientActions() []sentence {
 	return []sentence{{`clients send to node ` + one + `:`, w.namedClientsSend}}
@@ -20,12 +20,12 @@ func (w *World) namedClientActions() []sentence {
 func (w *World) namedClientStatements() []sentence {
 	return []sentence{
 		{`CLIENT LIST on node ` + one + ` shows:`, w.clientListShows},
-		{`node ` + one + ` has no room for another client`, w.hasNoRoom},
+		{`node ` + one + ` has no room for another client`, w.rejectsNewClient},
 	}
 }
 
-// namedLimit is how long a named client waits for what it should receive.
-const namedLimit = 4 * lookLimit
+// namedLimit is how long a named client waits for a reply or message.
+const namedLimit = 4 * askLimit
 
 // monitored matches what a row expects of a client in MONITOR: the command "SET a 1" of writer.
 var monitored = regexp.MustCompile(`^the command "(.*)" of (\w+)$`)
@@ -56,7 +56,7 @@ func (w *World) namedClientsSend(name string, table *godog.Table) error {
 		return err
 	}
 	if len(table.Rows) < 2 || len(table.Rows[0].Cells) != 3 {
-		return nonsense("the table wants the columns client, command and reply, and rows")
+		return invalidStep("the table needs the columns client, command and reply, and at least one row")
 	}
 	for _, row := range table.Rows[1:] {
 		x, err := w.namedClient(m, row.Cells[0].Value)
@@ -64,14 +64,14 @@ func (w *World) namedClientsSend(name string, table *godog.Table) error {
 			return err
 		}
 		if command := row.Cells[1].Value; command != "" {
-			if x.asked, err = w.command(command); err != nil {
+			if x.request, err = w.command(command); err != nil {
 				return err
 			}
-			if err := x.conn.Send(m.adaptRequest(x.asked)...); err != nil && !isReset(err) {
-				return w.silence(m, err)
+			if err := x.conn.Send(m.adaptRequest(x.request)...); err != nil && !isReset(err) {
+				return w.noAnswer(m, err)
 			}
 		}
-		if err := inRow(x.asked, w.namedClientGets(x, row.Cells[2].Value)); err != nil {
+		if err := inRow(x.request, w.namedClientGets(x, row.Cells[2].Value)); err != nil {
 			return err
 		}
 	}
@@ -79,50 +79,50 @@ func (w *World) namedClientsSend(name string, table *godog.Table) error {
 }
 
 // namedClient returns the client with this name, and connects it first if it is new.
-func (w *World) namedClient(m *member, name string) (*waitingClient, error) {
-	if x := w.waiter(name); x != nil {
+func (w *World) namedClient(m *member, name string) (*namedClient, error) {
+	if x := w.findNamedClient(name); x != nil {
 		if x.on != m {
-			return nil, nonsense("client %s is connected to node %s", name, x.on.name)
+			return nil, invalidStep("client %s is connected to node %s", name, x.on.name)
 		}
 		return x, nil
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	conn, err := wire.Dial(ctx, m.Addr())
 	if err != nil {
-		return nil, w.silence(m, err)
+		return nil, w.noAnswer(m, err)
 	}
-	x := &waitingClient{waiting: waiting{on: m, conn: conn}, name: name}
-	w.waiters = append(w.waiters, x)
+	x := &namedClient{pendingReply: pendingReply{on: m, conn: conn}, name: name}
+	w.namedClients = append(w.namedClients, x)
 	conn.Trace(func(e wire.Exchange) { w.trace.add(m.name, e) })
 	id, err := conn.Do(ctx, "CLIENT", "ID")
 	x.id = id.Text
-	return x, w.silence(m, err)
+	return x, w.noAnswer(m, err)
 }
 
 // namedClientGets checks what a client receives next.
-func (w *World) namedClientGets(x *waitingClient, want string) error {
+func (w *World) namedClientGets(x *namedClient, want string) error {
 	x.got = nil
 	who := "client " + x.name + ": "
 	switch m := monitored.FindStringSubmatch(want); {
 	case want == "nothing yet":
-		x.look(w.ctx, pollInterval)
-		return w.check(x.on.name, x.got == nil && x.err == nil, who+x.said(), who+want)
+		x.receive(w.ctx, pollInterval)
+		return w.check(x.on.name, x.got == nil && x.err == nil, who+x.describe(), who+want)
 	case want == "the end of the connection":
-		x.look(w.ctx, namedLimit)
-		return w.check(x.on.name, x.err != nil, who+x.said(), who+want)
+		x.receive(w.ctx, namedLimit)
+		return w.check(x.on.name, x.err != nil, who+x.describe(), who+want)
 	case m != nil:
 		return w.monitorShows(x, m[1], m[2])
 	}
-	x.look(w.ctx, namedLimit)
+	x.receive(w.ctx, namedLimit)
 	if x.got == nil {
-		return w.check(x.on.name, false, who+x.said(), who+want)
+		return w.check(x.on.name, false, who+x.describe(), who+want)
 	}
-	return w.judge(x.on, *x.got, want)
+	return w.checkReply(x.on, *x.got, want)
 }
 
 // monitorShows checks the next command that MONITOR shows of any named client, or of a script.
-func (w *World) monitorShows(x *waitingClient, command, by string) error {
+func (w *World) monitorShows(x *namedClient, command, by string) error {
 	args, err := w.command(command)
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func (w *World) monitorShows(x *waitingClient, command, by string) error {
 	defer cancel()
 	for ctx.Err() == nil {
 		x.got = nil
-		if x.look(ctx, namedLimit); x.got == nil {
+		if x.receive(ctx, namedLimit); x.got == nil {
 			break
 		}
 		parts := monitorLine.FindStringSubmatch(x.got.Text)
@@ -143,7 +143,7 @@ func (w *World) monitorShows(x *waitingClient, command, by string) error {
 			return w.checkEqual(x.on.name, from+" "+parts[2], want)
 		}
 	}
-	return w.check(x.on.name, false, x.said(), want)
+	return w.check(x.on.name, false, x.describe(), want)
 }
 
 // clientAt returns the name of the client with this address, "script" for lua, or "" for a client without a name.
@@ -151,7 +151,7 @@ func (w *World) clientAt(addr string) string {
 	if addr == "lua" {
 		return "script"
 	}
-	for _, x := range w.waiters {
+	for _, x := range w.namedClients {
 		if x.conn.LocalAddr() == addr {
 			return x.name
 		}
@@ -179,9 +179,9 @@ func (w *World) clientListShows(name string, table *godog.Table) error {
 		fields[of["id"]] = of
 	}
 	for _, row := range table.Rows[1:] {
-		x := w.waiter(row.Cells[0].Value)
+		x := w.findNamedClient(row.Cells[0].Value)
 		if x == nil {
-			return nonsense("there is no client %s", row.Cells[0].Value)
+			return invalidStep("there is no client %s", row.Cells[0].Value)
 		}
 		for i, cell := range row.Cells[1:] {
 			field := table.Rows[0].Cells[i+1].Value
@@ -190,7 +190,7 @@ func (w *World) clientListShows(name string, table *godog.Table) error {
 				return err
 			}
 			got, is := fields[x.id][field]
-			if err := w.check(m.name, is && fits(want, got), x.name+": "+field+"="+got,
+			if err := w.check(m.name, is && matchesPattern(want, got), x.name+": "+field+"="+got,
 				x.name+": "+field+"="+want); err != nil {
 				return err
 			}
@@ -199,26 +199,27 @@ func (w *World) clientListShows(name string, table *godog.Table) error {
 	return nil
 }
 
-// hasNoRoom checks that a new client is sent away. It may get the error as the answer to its login, or by TLS none.
-func (w *World) hasNoRoom(name string) error {
+// rejectsNewClient checks that the node closes a new connection. The error may come as the reply to the login, and with
+// TLS not at all.
+func (w *World) rejectsNewClient(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, namedLimit)
 	defer cancel()
-	said := "nothing"
+	got := "nothing"
 	conn, err := wire.Dial(ctx, m.Addr())
 	if err == nil {
 		defer conn.Close()
 		var reply wireValue
 		if reply, err = conn.Receive(ctx); err == nil {
-			said = reply.String()
+			got = reply.String()
 		}
 	}
 	if err != nil {
-		said = err.Error()
+		got = err.Error()
 	}
-	return w.check(m.name, isReset(err) || strings.Contains(said, "ERR max number of clients"), said,
+	return w.check(m.name, isReset(err) || strings.Contains(got, "ERR max number of clients"), got,
 		"an error, because there are too many clients")
 }

@@ -31,26 +31,26 @@ func (w *World) rawClientStatements() []sentence {
 	}
 }
 
-// openWaiting opens the connection for the following steps.
-func (w *World) openWaiting(name string, send func(*wire.Conn) error) error {
+// openPending opens the connection for the following steps.
+func (w *World) openPending(name string, send func(*wire.Conn) error) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
-	conn := w.waiting.spare
-	if conn == nil || w.waiting.on != m {
+	conn := w.pending.spare
+	if conn == nil || w.pending.on != m {
 		if conn, err = wire.Dial(ctx, m.Addr()); err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 	} else {
-		w.waiting.spare = nil
+		w.pending.spare = nil
 	}
-	w.waiting.close()
-	w.waiting = waiting{on: m, conn: conn}
+	w.pending.close()
+	w.pending = pendingReply{on: m, conn: conn}
 	conn.Trace(func(e wire.Exchange) { w.trace.add(m.name, e) })
-	return w.silence(m, send(conn))
+	return w.noAnswer(m, send(conn))
 }
 
 func (w *World) sendsAndWaits(command, name string) error {
@@ -58,15 +58,15 @@ func (w *World) sendsAndWaits(command, name string) error {
 	if err != nil {
 		return err
 	}
-	err = w.openWaiting(name, func(c *wire.Conn) (err error) {
-		if w.waiting.spare, err = w.waiting.on.spareConn(w.ctx, args); err != nil {
+	err = w.openPending(name, func(c *wire.Conn) (err error) {
+		if w.pending.spare, err = w.pending.on.spareConn(w.ctx, args); err != nil {
 			return err
 		}
-		return c.Send(w.waiting.on.adaptRequest(args)...)
+		return c.Send(w.pending.on.adaptRequest(args)...)
 	})
-	w.waiting.asked = args
+	w.pending.request = args
 	if err == nil { // the answer to a later request shows that the node has read this one
-		w.waiting.on.askWithin(w.ctx, readLimit, "PING")
+		w.pending.on.askWithin(w.ctx, readLimit, "PING")
 	}
 	return err
 }
@@ -78,13 +78,13 @@ func (w *World) sendsBytes(quoted, name string) error {
 	return w.sendsManyBytes(0, quoted, name)
 }
 
-// sendsEachByte sends a text so slowly that the server reads each byte by itself.
+// sendsEachByte sends a text so slowly that the server reads one byte at a time.
 func (w *World) sendsEachByte(quoted, name string) error {
 	bytes, err := strconv.Unquote(quoted)
 	if err != nil {
-		return nonsense("%s is no text in quotes", quoted)
+		return invalidStep("%s is not a quoted string", quoted)
 	}
-	return w.openWaiting(name, func(c *wire.Conn) error {
+	return w.openPending(name, func(c *wire.Conn) error {
 		for i := range len(bytes) {
 			if err := c.SendRaw([]byte(bytes[i : i+1])); err != nil {
 				return err
@@ -100,12 +100,12 @@ func (w *World) sendsEachByte(quoted, name string) error {
 func (w *World) sendsManyBytes(count int, quoted, name string) error {
 	bytes, err := strconv.Unquote(quoted)
 	if err != nil || bytes == "" {
-		return nonsense("%s is no text in quotes", quoted)
+		return invalidStep("%s is not a quoted string", quoted)
 	}
 	if count > 0 {
 		bytes = strings.Repeat(bytes, count/len(bytes)+1)[:count]
 	}
-	return w.openWaiting(name, func(c *wire.Conn) error {
+	return w.openPending(name, func(c *wire.Conn) error {
 		if err := c.SendRaw([]byte(bytes)); err != nil && !isReset(err) {
 			return err
 		}
@@ -120,35 +120,35 @@ func (w *World) sendsRest(text string) error {
 		return err
 	}
 	bytes, err := strconv.Unquote(quoted)
-	if err != nil || w.waiting.conn == nil {
-		return nonsense("%s is no text in quotes, or nothing was begun", quoted)
+	if err != nil || w.pending.conn == nil {
+		return invalidStep("%s is not a quoted string, or no client has sent the first part", quoted)
 	}
-	w.waiting.got = nil
-	return w.silence(w.waiting.on, w.waiting.conn.SendRaw([]byte(bytes)))
+	w.pending.got = nil
+	return w.noAnswer(w.pending.on, w.pending.conn.SendRaw([]byte(bytes)))
 }
 
 func (w *World) answerIs(want string) error {
-	x := &w.waiting
+	x := &w.pending
 	if x.conn == nil {
-		return nonsense("nothing was sent whose answer could come")
+		return invalidStep("no client is waiting for an answer")
 	}
-	x.look(w.ctx, lookLimit)
+	x.receive(w.ctx, askLimit)
 	if x.got == nil {
-		return w.check(x.on.name, false, x.absence(), want)
+		return w.check(x.on.name, false, x.whyNoReply(), want)
 	}
-	return w.judge(x.on, *x.got, want)
+	return w.checkReply(x.on, *x.got, want)
 }
 
 func (w *World) noAnswerYet() error {
-	x := &w.waiting
+	x := &w.pending
 	if x.conn == nil {
-		return nonsense("nothing was sent whose answer could come")
+		return invalidStep("no client is waiting for an answer")
 	}
-	x.look(w.ctx, pollInterval)
-	got := x.absence()
+	x.receive(w.ctx, pollInterval)
+	got := x.whyNoReply()
 	if x.got != nil {
 		got = x.got.String()
-		if command := missingCommandIn(x.asked, *x.got); command != "" {
+		if command := missingCommandIn(x.request, *x.got); command != "" {
 			return &failure{Node: x.on.name, Absent: command, Want: []string{"nothing"}, Got: got}
 		}
 	}
@@ -157,13 +157,13 @@ func (w *World) noAnswerYet() error {
 
 // noOtherAnswer checks that nothing follows the reply.
 func (w *World) noOtherAnswer() error {
-	x := &w.waiting
+	x := &w.pending
 	if x.got == nil {
-		return nonsense("there was no answer that another could follow")
+		return invalidStep("no answer has arrived yet; check the first one before this step")
 	}
-	next := waiting{on: x.on, conn: x.conn}
-	next.look(w.ctx, pollInterval)
-	got := next.absence()
+	next := pendingReply{on: x.on, conn: x.conn}
+	next.receive(w.ctx, pollInterval)
+	got := next.whyNoReply()
 	if next.got != nil {
 		got = next.got.String()
 	}
@@ -172,12 +172,12 @@ func (w *World) noOtherAnswer() error {
 
 // connectionIsClosed waits for the end of the connection, after the reply if there was one.
 func (w *World) connectionIsClosed() error {
-	x := &w.waiting
+	x := &w.pending
 	if x.conn == nil {
-		return nonsense("no connection was opened")
+		return invalidStep("no connection was opened")
 	}
 	if x.err == nil {
-		ctx, cancel := context.WithTimeout(w.ctx, lookLimit)
+		ctx, cancel := context.WithTimeout(w.ctx, askLimit)
 		defer cancel()
 		value, err := x.conn.Receive(ctx)
 		if err == nil {
@@ -191,11 +191,11 @@ func (w *World) connectionIsClosed() error {
 	return w.check(x.on.name, isReset(x.err), x.err.Error(), "the end of the connection")
 }
 
-// isMonitored reads on after the answer to MONITOR until a line ends with the command.
+// isMonitored reads the output of MONITOR until the command appears.
 func (w *World) isMonitored(command string) error {
-	x := &w.waiting
+	x := &w.pending
 	if x.conn == nil || x.got == nil {
-		return nonsense("no client has sent MONITOR and got its answer")
+		return invalidStep("no client has sent MONITOR and got its answer")
 	}
 	args, err := w.command(command)
 	if err != nil {
@@ -206,8 +206,8 @@ func (w *World) isMonitored(command string) error {
 	}
 	shown, last := "] "+strings.Join(args, " "), "nothing"
 	for {
-		next := waiting{on: x.on, conn: x.conn}
-		next.look(w.ctx, lookLimit)
+		next := pendingReply{on: x.on, conn: x.conn}
+		next.receive(w.ctx, askLimit)
 		if next.got == nil {
 			return w.check(x.on.name, false, last, "a line with "+shown)
 		}

@@ -31,7 +31,7 @@ func (w *World) backgroundClientStatements() []sentence {
 		{`no client read an older value than one it had seen acknowledged`, w.noStaleReads},
 		{`every key is written anew`, w.everyKeyIsWritten},
 		{`the clients saw ASK or MOVED`, w.clientsWereRedirected},
-		{`the keys of slots (\d+)-(\d+) lie on node ` + one + ` and nowhere else`, w.keysOfSlotsLieOn},
+		{`the keys of slots (\d+)-(\d+) lie on node ` + one + ` and nowhere else`, w.keysOfSlotsAreOn},
 	}
 }
 
@@ -42,16 +42,16 @@ func (w *World) startPersistentClients(count, keys int) error {
 }
 
 func (w *World) startClients(count int, p retryPolicy) error {
-	return w.startTraffic(count, p, func(c *clusterClient) storer { return c })
+	return w.startTraffic(count, p, func(c *clusterClient) keyValueClient { return c })
 }
 
 func (w *World) startPipelines(count int) error {
-	return w.startTraffic(count, retryNever, func(c *clusterClient) storer { return batchClient{c} })
+	return w.startTraffic(count, retryNever, func(c *clusterClient) keyValueClient { return batchClient{c} })
 }
 
-func (w *World) startTraffic(count int, p retryPolicy, as func(*clusterClient) storer) error {
+func (w *World) startTraffic(count int, p retryPolicy, as func(*clusterClient) keyValueClient) error {
 	ctx, cancel := context.WithCancel(w.ctx)
-	var clients []storer
+	var clients []keyValueClient
 	for range count {
 		c, err := w.clusterClient()
 		if err != nil {
@@ -85,11 +85,11 @@ func (w *World) acknowledgedWritesAreThere() error {
 	if err := w.readsAllBack(); err != nil {
 		return err
 	}
-	primaries, err := w.serving()
+	primaries, err := w.currentPrimaries()
 	if err != nil {
 		return err
 	}
-	held, err := w.held(primaries)
+	held, err := w.keysHeld(primaries)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (w *World) noStaleReads() error {
 // everyKeyIsWritten checks that each key has an acknowledged write that was sent after this step began.
 func (w *World) everyKeyIsWritten() error {
 	for i, key := range w.traffic.keys {
-		before := w.stepBegan.Sub(w.traffic.history.began) - time.Duration(w.traffic.begun[i].Load())
+		before := w.stepBegan.Sub(w.traffic.history.began) - time.Duration(w.traffic.sentAt[i].Load())
 		if err := w.check("", before <= 0,
 			fmt.Sprintf("none for %s, whose last one was begun %s before", key, before.Round(time.Millisecond)),
 			"an acknowledged write of every key since the step began"); err != nil {
@@ -143,12 +143,12 @@ func (w *World) clientsWereRedirected() error {
 	return w.check("", n > 0, "no redirection", "at least one ASK or MOVED")
 }
 
-func (w *World) keysOfSlotsLieOn(from, to int, name string) error {
+func (w *World) keysOfSlotsAreOn(from, to int, name string) error {
 	owner, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	held, err := w.held(w.primaries())
+	held, err := w.keysHeld(w.primaries())
 	if err != nil {
 		return err
 	}

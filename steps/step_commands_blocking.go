@@ -12,17 +12,17 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Steps that compare clients that wait for data with clients that ask when it is there: the replies and the data must
-// be the same. A blocking command never waits in a transaction, so that no model of the commands is needed.
+// Steps that check that a blocked command gets the same reply and leaves the same data as if it were sent once the data
+// is there. Blocking commands never block in a transaction, which provides the expected replies without a model.
 
 func (w *World) blockingCommandStatements() []sentence {
 	return []sentence{{`clients that wait on node ` + one + ` get the same as if they asked after each of these:`,
-		w.waitersGetTheSame}}
+		w.blockingMatchesPolling}}
 }
 
-// waitingFor lists the requests of the clients that wait, by the word in the table. $1 is the key that gets data; $5
-// mostly does not exist.
-var waitingFor = map[string][]string{
+// blockingRequests lists the requests of the blocked clients, by the first column of the table. $1 is the key that gets
+// data; $5 usually does not exist.
+var blockingRequests = map[string][]string{
 	"list": {"BLPOP $1 0", "BRPOP $5 $1 0", "BLMOVE $1 $4 LEFT RIGHT 0", "BRPOPLPUSH $1 $4 0",
 		"BLMPOP 0 2 $5 $1 RIGHT COUNT 2", "BLMOVE $1 $6 RIGHT LEFT 0", "BLMPOP 0 1 $1 LEFT"},
 	"sorted set": {"BZPOPMIN $1 0", "BZPOPMAX $5 $1 0", "BZMPOP 0 2 $5 $1 MAX COUNT 2", "BZPOPMIN $1 $5 0",
@@ -34,57 +34,58 @@ var waitingFor = map[string][]string{
 		"XREAD BLOCK 0 STREAMS $1 0", "XREADGROUP GROUP one c BLOCK 0 STREAMS $1 >"},
 }
 
-// waitingBefore lists requests that are sent before any client waits, and waitingAfter one that is sent at the end, for
-// the clients that have got nothing.
+// blockingSetup lists the requests to send before any client blocks, and unblockingWrite the last write, which serves
+// the remaining clients.
 var (
-	waitingBefore = map[string][]string{
+	blockingSetup = map[string][]string{
 		"list":  {"SET $6 text"},
 		"group": {"XGROUP CREATE $1 one 0 MKSTREAM", "XGROUP CREATE $1 two 0"},
 	}
-	waitingAfter = map[string]string{
+	unblockingWrite = map[string]string{
 		"list": "RPUSH $1 y z", "sorted set": "ZADD $1 1 y 2 z",
 		"stream": "XADD $1 9-9 f v", "group": "XADD $1 9-9 f v",
 	}
 )
 
-// severalAtOnce runs commands with redis.call. Each is preceded by the number of its words.
-const severalAtOnce = `local i = 1 while ARGV[i] do local n = tonumber(ARGV[i]) ` +
+// multiCallScript runs several commands with redis.call. Each is preceded by its number of arguments.
+const multiCallScript = `local i = 1 while ARGV[i] do local n = tonumber(ARGV[i]) ` +
 	`redis.call(unpack(ARGV, i + 1, i + n)) i = i + n + 1 end return 'done'`
 
-const severalLibrary = "#!lua name=everywait\nredis.register_function('several', function(KEYS, ARGV) " +
-	severalAtOnce + " end)"
+const multiCallLibrary = "#!lua name=everywait\nredis.register_function('several', function(KEYS, ARGV) " +
+	multiCallScript + " end)"
 
-// typeOfWaiting is the type that the clients wait for, as TYPE names it.
-var typeOfWaiting = map[string]string{"list": "list", "sorted set": "zset", "stream": "stream", "group": "stream"}
+// blockingType is the type that the clients wait for, as TYPE names it.
+var blockingType = map[string]string{"list": "list", "sorted set": "zset", "stream": "stream", "group": "stream"}
 
-// waysToWrite are the ways to send several writes: each by itself, or all at once.
-var waysToWrite = []string{"alone", "in a transaction", "in a script", "in a function"}
+// writeModes lists how several writes are sent: one by one, or atomically.
+var writeModes = []string{"alone", "in a transaction", "in a script", "in a function"}
 
-// waitersGetTheSame tries each row of the table in every way to write. The column "before" has requests to send before
-// any client waits, and "writes" those that may serve the clients. Semicolons separate requests.
-func (w *World) waitersGetTheSame(name string, table *godog.Table) error {
+// blockingMatchesPolling runs each row of the table in every write mode. The column "before" has the requests to send
+// before any client blocks, and "writes" those that may serve the clients. Semicolons separate requests.
+func (w *World) blockingMatchesPolling(name string, table *godog.Table) error {
 	m, tag, err := w.nodeWithTag(name)
 	if err != nil {
 		return err
 	}
-	if _, err := w.client("first").do(m, "FUNCTION", "LOAD", "REPLACE", severalLibrary); err != nil {
+	if _, err := w.client("first").do(m, "FUNCTION", "LOAD", "REPLACE", multiCallLibrary); err != nil {
 		return err
 	}
-	q := &waitQueue{w: w, m: m}
+	q := &blockedClients{w: w, m: m}
 	for n, row := range table.Rows[1:] {
-		kind, before, writes := row.Cells[0].Value, splitRequests(row.Cells[1].Value), splitRequests(row.Cells[2].Value)
-		if waitingFor[kind] == nil {
-			return nonsense("no command waits for a %s", kind)
+		waitsFor := row.Cells[0].Value
+		before, writes := splitRequests(row.Cells[1].Value), splitRequests(row.Cells[2].Value)
+		if blockingRequests[waitsFor] == nil {
+			return invalidStep("no command blocks on a %s", waitsFor)
 		}
-		for i, way := range waysToWrite {
-			turn := (n + i) % len(waitingFor[kind]) // each command is the first now and then
-			c := waitCase{
-				kind: kind, before: append(slices.Clone(waitingBefore[kind]), before...),
-				waits:  slices.Concat(waitingFor[kind][turn:], waitingFor[kind][:turn]),
-				writes: writes, way: way, keys: fmt.Sprintf("{%s}%d.%d:", tag, n, i),
+		for i, mode := range writeModes {
+			turn := (n + i) % len(blockingRequests[waitsFor]) // rotate, so that each command blocks first in some case
+			c := blockingCase{
+				waitsFor: waitsFor, before: append(slices.Clone(blockingSetup[waitsFor]), before...),
+				waits:  slices.Concat(blockingRequests[waitsFor][turn:], blockingRequests[waitsFor][:turn]),
+				writes: writes, mode: mode, keys: fmt.Sprintf("{%s}%d.%d:", tag, n, i),
 			}
 			if err := q.compare(c); err != nil {
-				return inRow([]string{strings.Join(writes, "; "), way}, err)
+				return inRow([]string{strings.Join(writes, "; "), mode}, err)
 			}
 		}
 	}
@@ -100,37 +101,37 @@ func splitRequests(cell string) []string {
 	return strings.Split(cell, "; ")
 }
 
-// waitCase is one row of the table in one way to write.
-type waitCase struct {
-	kind, way, keys       string
+// blockingCase is one row of the table in one write mode.
+type blockingCase struct {
+	waitsFor, mode, keys  string
 	before, waits, writes []string
 }
 
-// steps returns what is sent at a time: nothing at first, then the writes, then the one for the rest of the clients.
-func (c waitCase) steps() [][]string {
+// batches returns the batches to send: an empty one, the writes, and the write that unblocks the remaining clients.
+func (c blockingCase) batches() [][]string {
 	steps := [][]string{nil}
-	if c.way == "alone" {
+	if c.mode == "alone" {
 		for _, write := range c.writes {
 			steps = append(steps, []string{write})
 		}
 	} else {
 		steps = append(steps, c.writes)
 	}
-	return append(steps, []string{waitingAfter[c.kind]})
+	return append(steps, []string{unblockingWrite[c.waitsFor]})
 }
 
-// waitQueue has connections that wait, and are used again.
-type waitQueue struct {
+// blockedClients has the connections that block. All cases reuse them.
+type blockedClients struct {
 	w       *World
 	m       *member
 	ids     []string // client ids
-	blocked int      // clients of others that are blocked
+	blocked int      // other clients that were blocked before
 }
 
 var waitKey = regexp.MustCompile(`\$([1-6])`)
 
-// args returns the words of a request about the keys of a prefix. "<DUMP $2>" stands for the reply to that command.
-func (q *waitQueue) args(request, keys string) ([]string, error) {
+// args splits a request and prefixes its keys. "<DUMP:$2>" stands for the reply to DUMP of that key.
+func (q *blockedClients) args(request, keys string) ([]string, error) {
 	args, err := sequenceWords(request)
 	for i, arg := range args {
 		args[i] = waitKey.ReplaceAllString(arg, keys+"${1}")
@@ -143,36 +144,36 @@ func (q *waitQueue) args(request, keys string) ([]string, error) {
 	return args, err
 }
 
-// compare sends the same to two groups of keys. With the first, each client asks after each write, in their order, and
-// with the second they wait.
-func (q *waitQueue) compare(c waitCase) error {
+// compare sends the same writes to two groups of keys. On the first, the clients retry in order after each write; on
+// the second, they block.
+func (q *blockedClients) compare(c blockingCase) error {
 	asking, waiting := c.keys+"asks:", c.keys+"waits:"
 	for _, keys := range []string{asking, waiting} {
 		for _, request := range c.before {
 			if reply, err := q.send([]string{request}, "alone", keys); err != nil {
 				return err
 			} else if strings.HasPrefix(reply, "error") {
-				return nonsense("%s: %s", request, reply)
+				return invalidStep("%s: %s", request, reply)
 			}
 		}
 	}
 	want := make([]string, len(c.waits)) // the replies; "" for none
 	got := make([]string, len(c.waits))
-	for n, step := range c.steps() {
-		wrote, err := q.send(step, c.way, asking)
+	for n, step := range c.batches() {
+		wrote, err := q.send(step, c.mode, asking)
 		if err == nil {
-			err = q.ask(c, asking, want)
+			err = q.retryUnanswered(c, asking, want)
 		}
 		if err != nil {
 			return err
 		}
 		if n == 0 {
-			if err := q.wait(c, waiting, want, got); err != nil {
+			if err := q.block(c, waiting, want, got); err != nil {
 				return err
 			}
 			continue
 		}
-		again, err := q.send(step, c.way, waiting)
+		again, err := q.send(step, c.mode, waiting)
 		if err == nil {
 			err = q.w.checkEqual(q.m.name, "reply to the write: "+again, "reply to the write: "+wrote)
 		}
@@ -189,8 +190,8 @@ func (q *waitQueue) compare(c waitCase) error {
 	return q.release(got)
 }
 
-// send sends requests in one of the ways, and returns the reply without the keys' prefix.
-func (q *waitQueue) send(requests []string, way, keys string) (string, error) {
+// send sends requests in a write mode, and returns the last reply without the keys' prefix.
+func (q *blockedClients) send(requests []string, mode, keys string) (string, error) {
 	var commands [][]string
 	var words []string
 	for _, request := range requests {
@@ -208,11 +209,11 @@ func (q *waitQueue) send(requests []string, way, keys string) (string, error) {
 	for i := 1; i <= 6; i++ {
 		names = append(names, keys+itoa(i))
 	}
-	switch way {
+	switch mode {
 	case "in a transaction":
 		commands = append(append([][]string{{"MULTI"}}, commands...), []string{"EXEC"})
 	case "in a script":
-		commands = [][]string{slices.Concat([]string{"EVAL", severalAtOnce}, names, words)}
+		commands = [][]string{slices.Concat([]string{"EVAL", multiCallScript}, names, words)}
 	case "in a function":
 		commands = [][]string{slices.Concat([]string{"FCALL", "several"}, names, words)}
 	}
@@ -227,11 +228,11 @@ func withoutKeys(reply wireValue, keys string) string {
 	return strings.ReplaceAll(reply.String(), keys, "")
 }
 
-// ask sends the requests of the clients that have no reply in transactions, until none of them gets anything more. A
-// value of another type is not for them: they would get an error, but a client that waits ignores it.
-func (q *waitQueue) ask(c waitCase, keys string, replies []string) error {
+// retryUnanswered retries the unanswered requests in a transaction until none gets a reply. It skips keys of another
+// type, which would give an error here, while a blocked client ignores them.
+func (q *blockedClients) retryUnanswered(c blockingCase, keys string, replies []string) error {
 	types, err := q.w.client("first").pipeline(q.m, []string{"TYPE", keys + "1"}, []string{"TYPE", keys + "5"})
-	if err != nil || types[0].Text != typeOfWaiting[c.kind] && types[1].Text != typeOfWaiting[c.kind] {
+	if err != nil || types[0].Text != blockingType[c.waitsFor] && types[1].Text != blockingType[c.waitsFor] {
 		return err
 	}
 	for served := true; served; {
@@ -267,8 +268,8 @@ func (q *waitQueue) ask(c waitCase, keys string, replies []string) error {
 	return nil
 }
 
-// client returns the connection of a client that waits.
-func (q *waitQueue) client(i int) (*wire.Conn, error) {
+// client returns the connection of client i.
+func (q *blockedClients) client(i int) (*wire.Conn, error) {
 	c := q.w.client("waits " + itoa(i))
 	if i >= len(q.ids) {
 		id, err := c.do(q.m, "CLIENT", "ID")
@@ -280,9 +281,8 @@ func (q *waitQueue) client(i int) (*wire.Conn, error) {
 	return c.conns[q.m], nil
 }
 
-// wait sends the requests one after the other. The next follows when the node has answered this one or blocks its
-// client.
-func (q *waitQueue) wait(c waitCase, keys string, want, got []string) (err error) {
+// block sends the blocking requests in order, each after the node has answered or blocked the previous one.
+func (q *blockedClients) block(c blockingCase, keys string, want, got []string) (err error) {
 	if q.blocked, err = q.count(); err != nil {
 		return err
 	}
@@ -294,13 +294,13 @@ func (q *waitQueue) wait(c waitCase, keys string, want, got []string) (err error
 		}
 		conn, err := q.client(i)
 		if err == nil {
-			err = q.w.silence(q.m, conn.Send(q.m.adaptRequest(args)...))
+			err = q.w.noAnswer(q.m, conn.Send(q.m.adaptRequest(args)...))
 		}
 		if err != nil {
 			return err
 		}
 		if want[i] != "" {
-			if got[i], err = q.reply(i, keys, lookLimit); err == nil {
+			if got[i], err = q.reply(i, keys, askLimit); err == nil {
 				err = q.checkReply(c, i, want, got)
 			}
 		} else {
@@ -315,15 +315,15 @@ func (q *waitQueue) wait(c waitCase, keys string, want, got []string) (err error
 }
 
 // count returns the number of blocked clients.
-func (q *waitQueue) count() (int, error) {
+func (q *blockedClients) count() (int, error) {
 	info, err := q.m.info(q.w.ctx, "INFO", "clients")
-	return number(info["blocked_clients"]), q.w.silence(q.m, err)
+	return number(info["blocked_clients"]), q.w.noAnswer(q.m, err)
 }
 
-// await waits until so many clients are blocked. If there are fewer, one has a reply that it should not have.
-func (q *waitQueue) await(c waitCase, keys string, want int, replies, got []string) error {
+// await waits until want clients are blocked. If fewer are, it reports the unexpected reply.
+func (q *blockedClients) await(c blockingCase, keys string, want int, replies, got []string) error {
 	count, err := q.count()
-	for deadline := time.Now().Add(lookLimit); err == nil && count != want && time.Now().Before(deadline); {
+	for deadline := time.Now().Add(askLimit); err == nil && count != want && time.Now().Before(deadline); {
 		count, err = q.count()
 	}
 	if err != nil || count == want {
@@ -342,39 +342,39 @@ func (q *waitQueue) await(c waitCase, keys string, want int, replies, got []stri
 	return q.w.check(q.m.name, false, fmt.Sprintf("%d blocked clients", count), itoa(want))
 }
 
-// reply returns the reply to a client that waits, or "" if there is none in time.
-func (q *waitQueue) reply(i int, keys string, limit time.Duration) (string, error) {
+// reply returns the reply to client i, or "" if none arrives in time.
+func (q *blockedClients) reply(i int, keys string, limit time.Duration) (string, error) {
 	conn, err := q.client(i)
 	if err != nil {
 		return "", err
 	}
-	x := waiting{on: q.m, conn: conn}
-	x.look(q.w.ctx, limit)
+	x := pendingReply{on: q.m, conn: conn}
+	x.receive(q.w.ctx, limit)
 	if x.got == nil {
-		return "", q.w.silence(q.m, x.err)
+		return "", q.w.noAnswer(q.m, x.err)
 	}
 	return withoutKeys(*x.got, keys), nil
 }
 
-func (q *waitQueue) checkReply(c waitCase, i int, want, got []string) error {
-	said := func(reply string) string {
+func (q *blockedClients) checkReply(c blockingCase, i int, want, got []string) error {
+	describe := func(reply string) string {
 		if reply == "" {
 			reply = "nothing"
 		}
 		return fmt.Sprintf("%s gets %s, as client %d of %d", c.waits[i], reply, i+1, len(want))
 	}
-	return q.w.checkEqual(q.m.name, said(got[i]), said(want[i]))
+	return q.w.checkEqual(q.m.name, describe(got[i]), describe(want[i]))
 }
 
 // receive compares the replies to the clients that are served, and checks that the others still wait.
-func (q *waitQueue) receive(c waitCase, keys string, want, got []string) (err error) {
+func (q *blockedClients) receive(c blockingCase, keys string, want, got []string) (err error) {
 	blocked := q.blocked
 	for i := range want {
 		switch {
 		case want[i] == "":
 			blocked++
 		case got[i] == "":
-			if got[i], err = q.reply(i, keys, lookLimit); err == nil {
+			if got[i], err = q.reply(i, keys, askLimit); err == nil {
 				err = q.checkReply(c, i, want, got)
 			}
 			if err != nil {
@@ -386,7 +386,7 @@ func (q *waitQueue) receive(c waitCase, keys string, want, got []string) (err er
 }
 
 // sameData compares the keys of the two groups.
-func (q *waitQueue) sameData(asking, waiting string) error {
+func (q *blockedClients) sameData(asking, waiting string) error {
 	var data [2]string
 	for i, keys := range []string{asking, waiting} {
 		var reads [][]string
@@ -410,8 +410,8 @@ func (q *waitQueue) sameData(asking, waiting string) error {
 	return q.w.checkEqual(q.m.name, data[1], data[0])
 }
 
-// release unblocks the clients that still wait. They get null, and can be used again.
-func (q *waitQueue) release(got []string) error {
+// release unblocks the remaining clients, which must get null.
+func (q *blockedClients) release(got []string) error {
 	for i, reply := range got {
 		if reply != "" {
 			continue
@@ -419,7 +419,7 @@ func (q *waitQueue) release(got []string) error {
 		if _, err := q.w.client("first").do(q.m, "CLIENT", "UNBLOCK", q.ids[i]); err != nil {
 			return err
 		}
-		nothing, err := q.reply(i, "", lookLimit)
+		nothing, err := q.reply(i, "", askLimit)
 		if err == nil {
 			err = q.w.check(q.m.name, strings.HasPrefix(nothing, "null"), nothing+" after CLIENT UNBLOCK", "null")
 		}

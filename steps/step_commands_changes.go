@@ -7,52 +7,54 @@ import (
 	"strings"
 )
 
-// Steps that check what other clients notice of every write command.
+// Steps that check that WATCH, client tracking, keyspace events and the dirty counter see every write command.
 
-// change begins the statements about commands that change a key.
-const change = `every write command on node ` + one + ` that changes a key `
+// everyKeyChange is the common prefix of the patterns in this file.
+const everyKeyChange = `every write command on node ` + one + ` that changes a key `
 
 func (w *World) keyChangeStatements() []sentence {
 	return []sentence{
-		{change + `stops the transactions that watch it`, func(name string) error {
-			return w.everyChangeIsNoticed(name, "the transaction stops", watchers{w}, ofGroups)
+		{everyKeyChange + `stops the transactions that watch it`, func(name string) error {
+			return w.everyChangeIsNoticed(name, "the transaction stops", watchObserver{w}, streamMetadataWrites)
 		}},
-		{change + `invalidates it for clients that cache it`, func(name string) error {
-			return w.everyChangeIsNoticed(name, "an invalidation", &caches{listener{w: w}}, ofGroups)
+		{everyKeyChange + `invalidates it for clients that cache it`, func(name string) error {
+			return w.everyChangeIsNoticed(name, "an invalidation", &trackingObserver{pushListener{w: w}},
+				streamMetadataWrites)
 		}},
-		{change + `causes an event`, func(name string) error {
-			return w.everyChangeIsNoticed(name, "an event", &events{listener{w: w}}, withoutEvent)
+		{everyKeyChange + `causes an event`, func(name string) error {
+			return w.everyChangeIsNoticed(name, "an event", &eventObserver{pushListener{w: w}}, withoutEvent)
 		}},
-		{change + `counts as a change since the last save`, func(name string) error {
-			return w.everyChangeIsNoticed(name, "a higher rdb_changes_since_last_save", &saves{w: w}, noRequest)
+		{everyKeyChange + `counts as a change since the last save`, func(name string) error {
+			return w.everyChangeIsNoticed(name, "a higher rdb_changes_since_last_save", &dirtyObserver{w: w}, noRequest)
 		}},
 	}
 }
 
-// witness notices changes of keys.
-type witness interface {
+// changeObserver detects changes of keys by one mechanism.
+type changeObserver interface {
 	// watch starts before a request, and noticed returns the keys that have changed since.
 	watch(m *member, keys []string) error
 	noticed(m *member, keys []string) (map[string]bool, error)
 }
 
-// Requests that change a key, although no client notices it.
+// These match the requests that change a key without notifying an observer.
 var (
-	// ofGroups matches changes of a stream that leave its entries alone, such as those of its consumer groups.
-	ofGroups = regexp.MustCompile(
+	// streamMetadataWrites matches changes of a stream that leave its entries alone, such as those of its consumer
+	// groups.
+	streamMetadataWrites = regexp.MustCompile(
 		`^(XSETID|XREADGROUP|XACK|XCLAIM|XAUTOCLAIM|XNACK|XCFGSET|XADD \S+ IDMP|` +
 			`XGROUP (CREATE \S+ \S+ \S+$|SETID|CREATECONSUMER|DELCONSUMER|DESTROY))`)
 	withoutEvent = regexp.MustCompile(`^(FLUSH|XACK|XCLAIM .*JUSTID|XNACK|XCFGSET|XADD \S+ IDMP|VADD|VREM|VSETATTR)`)
 	noRequest    = regexp.MustCompile(`^$`)
 )
 
-// everyChangeIsNoticed sends the requests of data_writes.txt, and compares the keys that they change with those that the
-// witness notices. silent matches the requests that nobody notices.
-func (w *World) everyChangeIsNoticed(name, want string, by witness, silent *regexp.Regexp) error {
+// everyChangeIsNoticed checks that the observer notices every key that data_writes.txt changes. silent matches the
+// exempt requests.
+func (w *World) everyChangeIsNoticed(name, want string, by changeObserver, silent *regexp.Regexp) error {
 	return w.eachSequence(name, func(m *member, prefix string, requests []string) error {
 		for _, request := range requests {
 			keys := []string{prefix + "1", prefix + "2", prefix + "3"}
-			changed, noticed, err := w.changes(m, request, prefix, keys, by)
+			changed, noticed, err := w.observeWrite(m, request, prefix, keys, by)
 			if err != nil {
 				return err
 			}
@@ -67,10 +69,10 @@ func (w *World) everyChangeIsNoticed(name, want string, by witness, silent *rege
 	})
 }
 
-// changes sends a request, and returns which keys it has changed and which the witness has noticed.
-func (w *World) changes(m *member, request, prefix string, keys []string, by witness) (changed []bool,
+// observeWrite sends a request, and returns which keys it changed and which the observer noticed.
+func (w *World) observeWrite(m *member, request, prefix string, keys []string, by changeObserver) (changed []bool,
 	noticed map[string]bool, err error) {
-	before, err := w.states(m, keys)
+	before, err := w.dumpKeys(m, keys)
 	if err == nil {
 		err = by.watch(m, keys)
 	}
@@ -83,15 +85,15 @@ func (w *World) changes(m *member, request, prefix string, keys []string, by wit
 	if noticed, err = by.noticed(m, keys); err != nil {
 		return nil, nil, err
 	}
-	after, err := w.states(m, keys)
+	after, err := w.dumpKeys(m, keys)
 	for i := range after {
 		changed = append(changed, before[i] != after[i])
 	}
 	return changed, noticed, err
 }
 
-// states returns the value and the expiry of each key as text.
-func (w *World) states(m *member, keys []string) ([]string, error) {
+// dumpKeys returns the value and the expiry of each key as text.
+func (w *World) dumpKeys(m *member, keys []string) ([]string, error) {
 	var requests [][]string
 	for _, key := range keys {
 		requests = append(requests, []string{"DUMP", key}, []string{"PEXPIRETIME", key})
@@ -107,10 +109,10 @@ func (w *World) states(m *member, keys []string) ([]string, error) {
 	return states, nil
 }
 
-// watchers has a client for each key that watches it.
-type watchers struct{ w *World }
+// watchObserver watches each key with WATCH, on a client of its own.
+type watchObserver struct{ w *World }
 
-func (x watchers) watch(m *member, keys []string) error {
+func (x watchObserver) watch(m *member, keys []string) error {
 	for i, key := range keys {
 		if _, err := x.w.client("watcher "+itoa(i)).do(m, "WATCH", key); err != nil {
 			return err
@@ -119,7 +121,7 @@ func (x watchers) watch(m *member, keys []string) error {
 	return nil
 }
 
-func (x watchers) noticed(m *member, keys []string) (map[string]bool, error) {
+func (x watchObserver) noticed(m *member, keys []string) (map[string]bool, error) {
 	stopped := map[string]bool{}
 	transaction := [][]string{{"MULTI"}, {"PING"}, {"EXEC"}}
 	for i, key := range keys {
@@ -132,10 +134,10 @@ func (x watchers) noticed(m *member, keys []string) (map[string]bool, error) {
 	return stopped, nil
 }
 
-// caches reads keys with CLIENT TRACKING ON.
-type caches struct{ listener }
+// trackingObserver reads keys with CLIENT TRACKING ON.
+type trackingObserver struct{ pushListener }
 
-func (x *caches) watch(m *member, keys []string) error {
+func (x *trackingObserver) watch(m *member, keys []string) error {
 	if err := x.start(m, []string{"CLIENT", "TRACKING", "ON"}); err != nil {
 		return err
 	}
@@ -143,7 +145,7 @@ func (x *caches) watch(m *member, keys []string) error {
 	return err
 }
 
-func (x *caches) noticed(m *member, keys []string) (map[string]bool, error) {
+func (x *trackingObserver) noticed(m *member, keys []string) (map[string]bool, error) {
 	pushes, err := x.pushes(m)
 	invalid := map[string]bool{}
 	for _, push := range pushes {
@@ -154,41 +156,41 @@ func (x *caches) noticed(m *member, keys []string) (map[string]bool, error) {
 	return invalid, err
 }
 
-// events receives keyspace notifications.
-type events struct{ listener }
+// eventObserver receives keyspace notifications.
+type eventObserver struct{ pushListener }
 
-const keyspace = "__keyspace@0__:"
+const keyspacePrefix = "__keyspace@0__:"
 
-func (x *events) watch(m *member, _ []string) error {
-	return x.start(m, []string{"PSUBSCRIBE", keyspace + "*"})
+func (x *eventObserver) watch(m *member, _ []string) error {
+	return x.start(m, []string{"PSUBSCRIBE", keyspacePrefix + "*"})
 }
 
-func (x *events) noticed(m *member, _ []string) (map[string]bool, error) {
+func (x *eventObserver) noticed(m *member, _ []string) (map[string]bool, error) {
 	pushes, err := x.pushes(m)
 	named := map[string]bool{}
 	for _, push := range pushes {
-		named[strings.TrimPrefix(push.Items[2].Text, keyspace)] = true
+		named[strings.TrimPrefix(push.Items[2].Text, keyspacePrefix)] = true
 	}
 	return named, err
 }
 
-// saves reads the number of changes since the last save, which is not counted by key.
-type saves struct {
+// dirtyObserver reads rdb_changes_since_last_save, which counts the changes of all keys together.
+type dirtyObserver struct {
 	w      *World
 	before int
 }
 
-func (x *saves) count(m *member) (int, error) {
+func (x *dirtyObserver) count(m *member) (int, error) {
 	fields, err := m.info(x.w.ctx, "INFO", "persistence")
-	return number(fields["rdb_changes_since_last_save"]), x.w.silence(m, err)
+	return number(fields["rdb_changes_since_last_save"]), x.w.noAnswer(m, err)
 }
 
-func (x *saves) watch(m *member, _ []string) (err error) {
+func (x *dirtyObserver) watch(m *member, _ []string) (err error) {
 	x.before, err = x.count(m)
 	return err
 }
 
-func (x *saves) noticed(m *member, keys []string) (map[string]bool, error) {
+func (x *dirtyObserver) noticed(m *member, keys []string) (map[string]bool, error) {
 	now, err := x.count(m)
 	more := map[string]bool{}
 	for _, key := range keys {

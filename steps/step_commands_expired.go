@@ -59,14 +59,14 @@ func (w *World) everyWriteIgnoresExpired(name string) error {
 				if err != nil {
 					return err
 				}
-				lasting, err := w.lasting(m, prefix)
+				expiry, err := w.describeExpiry(m, prefix)
 				if err != nil {
 					return err
 				}
-				replies[i] = strings.ReplaceAll(reply.String(), prefix, "$") + lasting
+				replies[i] = strings.ReplaceAll(reply.String(), prefix, "$") + expiry
 			}
 			if err := w.check(name, replies[0] == replies[1] || isRandom.MatchString(request),
-				cut(replies[1])+" in answer to "+request, cut(replies[0])); err != nil {
+				truncate(replies[1])+" in answer to "+request, truncate(replies[0])); err != nil {
 				return err
 			}
 		}
@@ -96,8 +96,8 @@ func (w *World) fillWithExpired(m *member, prefix string) error {
 	return err
 }
 
-// lasting says for each key of a sequence whether it exists, and whether it has an expiry.
-func (w *World) lasting(m *member, prefix string) (all string, err error) {
+// describeExpiry says for each key of a sequence whether it exists, and whether it has an expiry.
+func (w *World) describeExpiry(m *member, prefix string) (all string, err error) {
 	for i := 1; i <= 3; i++ {
 		reply, err := w.client("first").do(m, "PTTL", prefix+itoa(i))
 		if err != nil {

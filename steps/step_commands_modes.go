@@ -6,17 +6,17 @@ import (
 	"strings"
 )
 
-// Steps that run every command in several ways, or on several nodes, and compare the results.
+// Steps that check that every write command does the same alone, in a transaction, in a script and in a function.
 
 func (w *World) executionModeStatements() []sentence {
 	return []sentence{
 		{`every write command on node ` + one + ` does the same in MULTI, a script and a function as alone`,
-			w.sameInEveryWay},
+			w.sameInEveryMode},
 	}
 }
 
-// ways lists how a request can be sent: the names are prefixes of keys.
-var ways = []string{"alone:", "transaction:", "script:", "function:"}
+// executionModes lists how a request can be sent. The names are also the prefixes of its keys.
+var executionModes = []string{"alone:", "transaction:", "script:", "function:"}
 
 const (
 	callAny = `return redis.call(unpack(ARGV))`
@@ -25,9 +25,9 @@ const (
 		`redis.register_function('everyway', function(keys, args) return redis.call(unpack(args)) end)`
 )
 
-// inWay returns the requests that send args in one of the ways. The last one has the reply.
-func inWay(way int, args, keys []string) [][]string {
-	switch way {
+// wrapInMode returns the requests that run args in a mode. The last one has the reply.
+func wrapInMode(mode int, args, keys []string) [][]string {
+	switch mode {
 	case 1:
 		return [][]string{{"MULTI"}, args, {"EXEC"}}
 	case 2:
@@ -39,8 +39,8 @@ func inWay(way int, args, keys []string) [][]string {
 }
 
 var (
-	// byChance matches requests whose effect is random.
-	byChance = regexp.MustCompile(`(?m)^SPOP|^XADD \S+ IDMP`)
+	// randomEffect matches requests whose effect is random.
+	randomEffect = regexp.MustCompile(`(?m)^SPOP|^XADD \S+ IDMP`)
 	// blocks matches requests that Redis 7.0 refuses in scripts.
 	blocks = regexp.MustCompile(`(?m)^B(L|R|Z)`)
 	// clockTimes matches times in milliseconds and the stream IDs made from them, which differ between two calls.
@@ -48,8 +48,8 @@ var (
 	nullArray  = regexp.MustCompile(`null array`) // scripts reply with the other null of RESP2
 )
 
-// sameInEveryWay runs the sequences of data_writes.txt in each way, on keys of its own, and compares replies and keys.
-func (w *World) sameInEveryWay(name string) error {
+// sameInEveryMode runs the sequences of data_writes.txt in each mode on separate keys, and compares replies and keys.
+func (w *World) sameInEveryMode(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
@@ -60,7 +60,7 @@ func (w *World) sameInEveryWay(name string) error {
 	}
 	loaded := false
 	err = w.eachSequence(name, func(m *member, prefix string, requests []string) error {
-		if byChance.MatchString(strings.Join(requests, "\n")) {
+		if randomEffect.MatchString(strings.Join(requests, "\n")) {
 			return nil
 		}
 		if strings.HasPrefix(requests[len(requests)-1], "FLUSH") {
@@ -73,7 +73,7 @@ func (w *World) sameInEveryWay(name string) error {
 				return w.checkEqual(name, reply.String(), "a library")
 			}
 		}
-		return w.inEveryWay(m, prefix, requests, names["hpexpiretime"])
+		return w.compareModes(m, prefix, requests, names["hpexpiretime"])
 	})
 	if err != nil {
 		return err
@@ -85,43 +85,46 @@ func (w *World) sameInEveryWay(name string) error {
 	return w.checkEqual(name, reply.String(), `simple "OK"`)
 }
 
-// wayResult is what the requests of a sequence did in one way. "$" stands for the prefix of the keys.
-type wayResult struct {
+// modeResult has the replies and keys of a sequence in one mode. "$" stands for the prefix of the keys.
+type modeResult struct {
 	replies []string
-	keys    map[string]portrait
+	keys    map[string]keyState
 }
 
-// inEveryWay compares the results of each way with those of the first.
-func (w *World) inEveryWay(m *member, prefix string, requests []string, fieldsExpire bool) error {
-	var alone wayResult
-	for way, label := range ways {
-		if way >= 2 && blocks.MatchString(strings.Join(requests, "\n")) {
+// compareModes compares the result of each mode with that of the first.
+func (w *World) compareModes(m *member, prefix string, requests []string, fieldsExpire bool) error {
+	var alone modeResult
+	for mode, label := range executionModes {
+		if mode >= 2 && blocks.MatchString(strings.Join(requests, "\n")) {
 			return nil
 		}
-		got, err := w.inOneWay(m, way, prefix+label, requests, fieldsExpire)
+		got, err := w.runInMode(m, mode, prefix+label, requests, fieldsExpire)
 		if err != nil {
 			return err
 		}
-		if way == 0 {
+		if mode == 0 {
 			alone = got
 			continue
 		}
 		for i, request := range requests {
 			if err := w.check(m.name, got.replies[i] == alone.replies[i],
-				cut(got.replies[i])+" in answer to "+request+" in a "+label, cut(alone.replies[i])); err != nil {
+				truncate(got.replies[i])+" in answer to "+request+" in a "+label,
+				truncate(alone.replies[i])); err != nil {
 				return err
 			}
 		}
-		if err := w.checkPortraits(m.name, got.keys, alone.keys, muchLater); err != nil {
+		if err := w.checkKeyStates(m.name, got.keys, alone.keys, ttlTolerance); err != nil {
 			return inRow([]string{strings.Join(requests, "; "), "in a", label}, err)
 		}
 	}
 	return nil
 }
 
-// inOneWay sends the requests in as few pipelines as possible: some depend on the replies to earlier ones.
-func (w *World) inOneWay(m *member, way int, prefix string, requests []string, fieldsExpire bool) (wayResult, error) {
-	result := wayResult{keys: map[string]portrait{}}
+// runInMode sends the requests in as few pipelines as possible: some depend on the replies to earlier ones.
+func (w *World) runInMode(
+	m *member, mode int, prefix string, requests []string, fieldsExpire bool,
+) (modeResult, error) {
+	result := modeResult{keys: map[string]keyState{}}
 	plain := func(text string) string {
 		text = strings.ReplaceAll(text, prefix, "$")
 		return nullArray.ReplaceAllString(clockTimes.ReplaceAllString(text, "TIME"), "null bulk")
@@ -131,10 +134,10 @@ func (w *World) inOneWay(m *member, way int, prefix string, requests []string, f
 	send := func() error {
 		replies, err := w.client("first").pipeline(m, sent...)
 		for i, reply := range replies {
-			if way == 1 && i%3 != 2 { // to MULTI, or QUEUED
+			if mode == 1 && i%3 != 2 { // to MULTI, or QUEUED
 				continue
 			}
-			if way == 1 && len(reply.Items) == 1 {
+			if mode == 1 && len(reply.Items) == 1 {
 				reply = reply.Items[0]
 			}
 			result.replies = append(result.replies, plain(reply.String()))
@@ -149,22 +152,22 @@ func (w *World) inOneWay(m *member, way int, prefix string, requests []string, f
 			}
 		}
 		b := &batch{w: w, m: m}
-		if b.words(request, prefix); b.err != nil {
+		if b.addResolved(request, prefix); b.err != nil {
 			return result, b.err
 		}
-		sent = append(sent, inWay(way, b.requests[0], keys)...)
+		sent = append(sent, wrapInMode(mode, b.requests[0], keys)...)
 	}
 	if err := send(); err != nil {
 		return result, err
 	}
-	portraits, err := w.portraitsOf(m, keys, fieldsExpire)
-	for key, p := range portraits {
+	states, err := w.readKeyStates(m, keys, fieldsExpire)
+	for key, p := range states {
 		p.text = plain(p.text)
 		result.keys[plain(key)] = p
 	}
 	return result, err
 }
 
-// muchLater is how much later, in milliseconds, the same request may run in another way. Times to live in data_writes.txt
+// ttlTolerance is by how many milliseconds expiry times may differ between modes. The times to live in data_writes.txt
 // are longer.
-const muchLater = 100_000
+const ttlTolerance = 100_000

@@ -26,7 +26,7 @@ func (w *World) readsAreTheSame(name, other string) error {
 	if err != nil {
 		return err
 	}
-	held, err := w.held(members[1:])
+	held, err := w.keysHeld(members[1:])
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (w *World) readsAreTheSame(name, other string) error {
 			got, want = sortItems(got, 0), sortItems(want, 0)
 		}
 		g, x := got.String(), want.String()
-		if err := w.check(name, g == x, cut(g)+" in answer to "+commandText(request), cut(x)); err != nil {
+		if err := w.check(name, g == x, truncate(g)+" in answer to "+commandText(request), truncate(x)); err != nil {
 			return err
 		}
 	}

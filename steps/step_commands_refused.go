@@ -19,22 +19,23 @@ func (w *World) refusedWriteStatements() []sentence {
 //go:embed data_refused.txt
 var refusedText string
 
-// quiet notices whatever a request changes: keys, expiries, events, invalidations and the number of changes.
-type quiet struct {
+// changeDetector detects any effect of a request: on values, expiries, keyspace events, invalidations and the dirty
+// counter.
+type changeDetector struct {
 	w *World
 	m *member
-	listener
-	changes saves
+	pushListener
+	changes dirtyObserver
 }
 
-func (w *World) quiet(m *member) (*quiet, error) {
-	q := &quiet{w: w, m: m, listener: listener{w: w}, changes: saves{w: w}}
-	return q, q.start(m, []string{"CLIENT", "TRACKING", "ON", "BCAST"}, []string{"PSUBSCRIBE", keyspace + "*"})
+func (w *World) newChangeDetector(m *member) (*changeDetector, error) {
+	q := &changeDetector{w: w, m: m, pushListener: pushListener{w: w}, changes: dirtyObserver{w: w}}
+	return q, q.start(m, []string{"CLIENT", "TRACKING", "ON", "BCAST"}, []string{"PSUBSCRIBE", keyspacePrefix + "*"})
 }
 
-// during sends requests that must not change the keys, and checks that nothing was noticed.
-func (q *quiet) during(keys []string, requests [][]string) error {
-	before, err := q.w.states(q.m, keys)
+// expectNoChange sends requests, and checks that they have no effect.
+func (q *changeDetector) expectNoChange(keys []string, requests [][]string) error {
+	before, err := q.w.dumpKeys(q.m, keys)
 	if err != nil {
 		return err
 	}
@@ -55,7 +56,7 @@ func (q *quiet) during(keys []string, requests [][]string) error {
 	if err != nil {
 		return err
 	}
-	after, err := q.w.states(q.m, keys)
+	after, err := q.w.dumpKeys(q.m, keys)
 	if err != nil {
 		return err
 	}
@@ -75,8 +76,8 @@ func (q *quiet) during(keys []string, requests [][]string) error {
 		return q.w.check(q.m.name, found == "", "after "+commandText(requests[0])+found, "no change")
 	}
 	var texts []string
-	for _, request := range requests { // tell which it was, unless it changes nothing a second time
-		if err := q.during(keys, [][]string{request}); err != nil {
+	for _, request := range requests { // resend them one by one to find the culprit
+		if err := q.expectNoChange(keys, [][]string{request}); err != nil {
 			return err
 		}
 		texts = append(texts, commandText(request))
@@ -98,7 +99,7 @@ func (w *World) unmetChangesNothing(name string) error {
 	if err != nil {
 		return err
 	}
-	q, err := w.quiet(m)
+	q, err := w.newChangeDetector(m)
 	if err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (w *World) unmetChangesNothing(name string) error {
 				if err := b.send(); err != nil {
 					return err
 				}
-				refused.words(last, prefix)
+				refused.addResolved(last, prefix)
 			} else {
 				b.add(request, prefix)
 			}
@@ -121,26 +122,26 @@ func (w *World) unmetChangesNothing(name string) error {
 		if refused.err != nil {
 			return refused.err
 		}
-		if err := q.during([]string{prefix + "1", prefix + "2", prefix + "3"}, refused.requests); err != nil {
+		if err := q.expectNoChange([]string{prefix + "1", prefix + "2", prefix + "3"}, refused.requests); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// typed has a request that creates a key of each type.
-var typed = [][]string{
+// createByType has a request that creates a key of each type.
+var createByType = [][]string{
 	{"SET", "", "text"}, {"RPUSH", "", "a", "b"}, {"SADD", "", "a", "b"}, {"HSET", "", "a", "1", "b", "2"},
 	{"ZADD", "", "1", "a", "2", "b"}, {"XADD", "", "1-1", "a", "1"},
 }
 
-// wrongTypeChangesNothing runs each request of data_writes.txt with a key of another type in place of each of its keys. It
-// tells by a first try on copies of the keys which of these are refused.
+// wrongTypeChangesNothing runs each request of data_writes.txt with a key of another type in place of each of its keys.
+// A first run on copies of the keys shows which of these requests are refused.
 func (w *World) wrongTypeChangesNothing(name string) error {
-	var q *quiet
+	var q *changeDetector
 	return w.eachSequence(name, func(m *member, prefix string, requests []string) (err error) {
 		if q == nil {
-			if q, err = w.quiet(m); err != nil {
+			if q, err = w.newChangeDetector(m); err != nil {
 				return err
 			}
 		}
@@ -156,8 +157,8 @@ func (w *World) wrongTypeChangesNothing(name string) error {
 	})
 }
 
-// withWrongTypes tries one request before it is sent to its own keys. The keys of each try have a prefix of their own.
-func (w *World) withWrongTypes(q *quiet, request, prefix string) error {
+// withWrongTypes tries one request with all types of keys. Each try has its own key prefix.
+func (w *World) withWrongTypes(q *changeDetector, request, prefix string) error {
 	isOfVectors := request[0] == 'V' // Redis invalidates the key, although it refuses the request
 	if strings.HasPrefix(request, "FLUSH") || isOfVectors {
 		return nil
@@ -169,9 +170,9 @@ func (w *World) withWrongTypes(q *quiet, request, prefix string) error {
 		if !strings.Contains(request, "$"+itoa(i)) {
 			continue
 		}
-		for n, create := range typed {
+		for n, create := range createByType {
 			if create[0] == "ZADD" && strings.HasPrefix(request, "SORT ") {
-				continue // the dump changes, as the key is encoded anew
+				continue // SORT converts the encoding, which changes the dump
 			}
 			own := fmt.Sprintf("%stry:%d:%d:", prefix, i, n)
 			for k := 1; k <= 3; k++ {
@@ -183,7 +184,7 @@ func (w *World) withWrongTypes(q *quiet, request, prefix string) error {
 						[]string{"EXPIRE", key, "5000"})
 				}
 			}
-			b.words(request, own)
+			b.addResolved(request, own)
 			if b.err != nil {
 				return b.err
 			}
@@ -210,7 +211,7 @@ func (w *World) withWrongTypes(q *quiet, request, prefix string) error {
 		if _, err := w.client("first").pipeline(q.m, sent...); err != nil { // as before the first try
 			return err
 		}
-		if err := q.during(keys, refused); err != nil {
+		if err := q.expectNoChange(keys, refused); err != nil {
 			return err
 		}
 	}

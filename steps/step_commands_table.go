@@ -34,7 +34,7 @@ func (w *World) runsScripts(count int, name string) error {
 func (w *World) commandTableStatements() []sentence {
 	return []sentence{
 		{`each of these commands on node ` + one + ` causes exactly its events:`, w.commandsCauseEvents},
-		{`each of these commands on node ` + one + ` serves the client that waits:`, w.commandsServeWaiter},
+		{`each of these commands on node ` + one + ` serves the client that waits:`, w.commandsUnblock},
 	}
 }
 
@@ -45,7 +45,7 @@ func (w *World) commandsCauseEvents(name string, table *godog.Table) error {
 		return err
 	}
 	const channel = "__keyevent@0__:"
-	l := &listener{w: w}
+	l := &pushListener{w: w}
 	if err := l.start(m, []string{"PSUBSCRIBE", channel + "*"}); err != nil {
 		return err
 	}
@@ -82,22 +82,22 @@ func (w *World) succeeds(m *member, command string) ([]string, error) {
 	return args, w.checkAccepted(m, args, reply)
 }
 
-// commandsServeWaiter tries each row of the table: requests to send before, what a client waits for, and a command.
-func (w *World) commandsServeWaiter(name string, table *godog.Table) error {
+// commandsUnblock runs each row of the table: setup requests, a blocking request, and the command that must unblock it.
+func (w *World) commandsUnblock(name string, table *godog.Table) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
 	for _, row := range table.Rows[1:] {
-		if err := w.servesWaiter(m, row.Cells[0].Value, row.Cells[1].Value, row.Cells[2].Value); err != nil {
+		if err := w.commandUnblocks(m, row.Cells[0].Value, row.Cells[1].Value, row.Cells[2].Value); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// servesWaiter begins with an empty node. Semicolons separate the requests to send before.
-func (w *World) servesWaiter(m *member, before, waits, command string) error {
+// commandUnblocks runs one row on an empty node. Semicolons separate the setup requests.
+func (w *World) commandUnblocks(m *member, before, waits, command string) error {
 	requests := []string{"FLUSHALL"}
 	if before != "" {
 		requests = append(requests, strings.Split(before, "; ")...)
@@ -111,15 +111,15 @@ func (w *World) servesWaiter(m *member, before, waits, command string) error {
 	if err != nil {
 		return err
 	}
-	if err := w.addWaiter(m, command, asked); err != nil {
+	if err := w.addBlockedClient(m, command, asked); err != nil {
 		return err
 	}
 	args, err := w.succeeds(m, command)
 	if err != nil {
 		return err
 	}
-	x := w.waiters[len(w.waiters)-1]
-	x.look(w.ctx, lookLimit)
+	x := w.namedClients[len(w.namedClients)-1]
+	x.receive(w.ctx, askLimit)
 	served := x.got != nil && !x.got.IsError() && !x.got.Null
-	return inRow(args, w.check(m.name, served, x.said()+" to "+waits, "data"))
+	return inRow(args, w.check(m.name, served, x.describe()+" to "+waits, "data"))
 }

@@ -15,7 +15,7 @@ func (w *World) everyWriteActions() []sentence {
 
 func (w *World) everyWriteStatements() []sentence {
 	return []sentence{
-		{`the fields of hashes expire on nodes ` + one + ` and ` + one + ` at the same times`, w.fieldsExpireAlike},
+		{`the fields of hashes expire on nodes ` + one + ` and ` + one + ` at the same times`, w.fieldExpiriesMatch},
 	}
 }
 
@@ -53,7 +53,7 @@ func (w *World) sendEveryWrite(first, second, to string) error {
 	return nil
 }
 
-// expireAll gives the keys of a sequence an expiry if they have none.
+// expireAll gives the keys of a sequence an expiry if expiring is set and they have none.
 func (w *World) expireAll(m *member, keys string, expiring bool) error {
 	for i := 1; i <= 3 && expiring; i++ {
 		if _, err := w.client("first").do(m, "EXPIRE", keys+itoa(i), "5000", "NX"); err != nil {
@@ -63,8 +63,8 @@ func (w *World) expireAll(m *member, keys string, expiring bool) error {
 	return nil
 }
 
-// fieldsExpireAlike compares the expiry of all hash fields, if both nodes know HPEXPIRETIME.
-func (w *World) fieldsExpireAlike(first, second string) error {
+// fieldExpiriesMatch compares the expiry of all hash fields, if both nodes know HPEXPIRETIME.
+func (w *World) fieldExpiriesMatch(first, second string) error {
 	members, err := w.nodes(first + ", " + second)
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ func (w *World) fieldsExpireAlike(first, second string) error {
 			return err
 		}
 	}
-	held, err := w.held(members[:1])
+	held, err := w.keysHeld(members[:1])
 	if err != nil {
 		return err
 	}

@@ -37,12 +37,12 @@ func (w *World) evictsBy(name, policy string) error {
 		return &unsupported{"CONFIG SET " + setting + " " + policy + " was answered by " + reply.Brief()}
 	}
 	old, _ := before.Get(setting)
-	w.changed = append(w.changed, option{m, setting, old.Text})
+	w.changed = append(w.changed, changedOption{m, setting, old.Text})
 	return err
 }
 
-// option is an option that the scenario has changed on a node.
-type option struct {
+// changedOption is an option that the scenario has changed on a node.
+type changedOption struct {
 	on          *member
 	name, value string // the original value
 }
@@ -68,7 +68,7 @@ func (w *World) setOptionOf(m *member, name, value string) error {
 	case fixedAtStart.MatchString(reply.String()):
 		return &unsupported{"CONFIG SET " + name + " was answered by " + reply.Brief()}
 	}
-	w.changed = append(w.changed, option{m, name, old.Text})
+	w.changed = append(w.changed, changedOption{m, name, old.Text})
 	return w.check(m.name, !reply.IsError(), reply.String(), `simple "OK" in answer to CONFIG SET `+name+" "+value)
 }
 
@@ -78,8 +78,8 @@ var fixedAtStart = regexp.MustCompile(`can't set immutable config|cannot be enab
 // restoreOptions restores the original options.
 func (w *World) restoreOptions() {
 	for _, o := range slices.Backward(w.changed) {
-		if o.on.down || o.on.demand(w.ctx, "CONFIG", "SET", o.name, o.value) != nil {
-			w.restored = false
+		if o.on.down || o.on.expectOK(w.ctx, "CONFIG", "SET", o.name, o.value) != nil {
+			w.reusable = false
 		}
 	}
 }

@@ -21,16 +21,17 @@ func (w *World) everyOptionActions() []sentence {
 func (w *World) everyOptionStatements() []sentence {
 	return []sentence{
 		{`every option of node ` + one + ` has the value that it was given`, w.optionsAreAsGiven},
-		{`a CONFIG SET of every option of node ` + one + ` that fails for "([^"]*)" changes none`, w.changesNoOption},
+		{`a CONFIG SET of every option of node ` + one + ` that fails for "([^"]*)" changes none`,
+			w.failedSetChangesNothing},
 	}
 }
 
-// givenOptions has the options of a node before the scenario, and those that it should have now.
+// givenOptions has a node's original options, and those that it should have now.
 type givenOptions struct{ first, now map[string]string }
 
-// keptOptions are not changed: those that a version of Redis or Valkey cannot change while it runs, and those without
-// which the harness, or the machine, does not reach the node.
-var keptOptions = strings.Fields(`
+// fixedOptions are never changed: some version of Redis or Valkey cannot change them at runtime, or the harness needs
+// them to reach the node.
+var fixedOptions = strings.Fields(`
 	aclfile always-show-logo aof-rewrite-cpulist aof_rewrite_cpulist appenddirname appendfilename bgsave-cpulist
 	bgsave_cpulist bio-cpulist bio_cpulist cluster-config-file cluster-databases cluster-enabled cluster-port
 	cluster-slot-stats-enabled cluster-startup-delay daemonize databases disable-thp enable-debug-command
@@ -42,8 +43,7 @@ var keptOptions = strings.Fields(`
 	tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-client-cert-file tls-client-key-file tls-cluster
 	tls-dh-params-file tls-key-file tls-port tls-replication`)
 
-// otherValues are valid values of the options that accept neither any text nor any number. CONFIG GET shows them as
-// they are here.
+// otherValues has valid values for the options with a special format, exactly as CONFIG GET returns them.
 var otherValues = map[string]string{
 	"array-slice-size": "8192",
 	"client-output-buffer-limit": "normal 900000000 800000000 50 slave 300000000 200000000 30 " +
@@ -102,11 +102,11 @@ func (w *World) changeEveryOption(name string) error {
 	if err != nil {
 		return err
 	}
-	w.restored = false // until each option has its first value again
+	w.reusable = false // until each option has its first value again
 	w.options = givenOptions{first, maps.Clone(first)}
 	var names []string
 	for name := range first {
-		if !slices.Contains(keptOptions, name) {
+		if !slices.Contains(fixedOptions, name) {
 			names = append(names, name)
 		}
 	}
@@ -137,7 +137,7 @@ func (w *World) choicesOf(m *member, names []string) (map[string][]string, error
 	return all, err
 }
 
-// anotherValue returns a valid value that an option does not have.
+// anotherValue returns a valid value that differs from the current one.
 func anotherValue(name, value string, choices []string) string {
 	n, err := strconv.Atoi(value)
 	switch other := otherValues[name]; {
@@ -206,13 +206,13 @@ func (w *World) resetEveryOption(name string) error {
 		err = w.checkAccepted(m, request, reply)
 	}
 	if err == nil {
-		w.options.now, w.restored = w.options.first, true
+		w.options.now, w.reusable = w.options.first, true
 	}
 	return err
 }
 
-// changesNoOption sends the first values together with an option that fails, when the node has others.
-func (w *World) changesNoOption(name, failing string) error {
+// failedSetChangesNothing checks that a CONFIG SET with one failing option changes none of the others.
+func (w *World) failedSetChangesNothing(name, failing string) error {
 	m, args, err := w.nodeAndCommand(name, failing)
 	if err != nil {
 		return err
@@ -229,13 +229,12 @@ func (w *World) changesNoOption(name, failing string) error {
 
 var duplicate = regexp.MustCompile(`argument '(.*)'\) - duplicate parameter`)
 
-// setTogether sends one CONFIG SET for all options that can change. Since an option with two names may only be there
-// once, it leaves out those that the node calls duplicates.
+// setTogether sets all changeable options in one CONFIG SET. It drops the aliases that the node rejects as duplicates.
 func (w *World) setTogether(m *member, values map[string]string, last ...string) (request []string, reply wireValue,
 	err error) {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if !slices.Contains(keptOptions, name) {
+		if !slices.Contains(fixedOptions, name) {
 			names = append(names, name)
 		}
 	}

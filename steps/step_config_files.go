@@ -9,7 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 )
 
-// Steps for the files with a node's settings and users, and for the rules of users.
+// Steps that edit a node's redis.conf and users.acl.
 
 func (w *World) configFileActions() []sentence {
 	return []sentence{
@@ -35,7 +35,7 @@ func (w *World) replaceSetting(name, setting string, table *godog.Table) error {
 	})
 }
 
-// writeUsers writes the ACL file of a node, which may run.
+// writeUsers writes the ACL file of a node, which may be running.
 func (w *World) writeUsers(name string, table *godog.Table) error {
 	lines, err := w.linesOf(table)
 	if err != nil {
@@ -44,7 +44,7 @@ func (w *World) writeUsers(name string, table *godog.Table) error {
 	return w.editFile(name, target.UsersFile, func(string) string { return lines })
 }
 
-// linesOf returns the rows of a table below its head as lines.
+// linesOf returns the rows of a table below its header as lines.
 func (w *World) linesOf(table *godog.Table) (string, error) {
 	var lines strings.Builder
 	for _, row := range table.Rows[1:] {

@@ -10,7 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Changes to nodes.conf of a node that is down.
+// Steps that check nodes.conf, and edit it while its node is down.
 
 func (w *World) nodesConfActions() []sentence {
 	return []sentence{
@@ -29,7 +29,7 @@ func (w *World) nodesConfStatements() []sentence {
 	}
 }
 
-// openConf returns a node and its nodes.conf, and what can write it.
+// openConf returns a node, its nodes.conf and a writer for it.
 func (w *World) openConf(name string) (m *member, conf string, writer target.ConfWriter, err error) {
 	if m, err = w.node(name); err != nil {
 		return nil, "", nil, err
@@ -60,7 +60,7 @@ func (w *World) editConf(name, how string) error {
 		return writer.WriteNodesConf(conf + strings.Repeat("\x00", unwritten))
 	}
 	if how == "that of an older version" {
-		return writer.WriteNodesConf(laterWords.ReplaceAllString(conf, "$1"))
+		return writer.WriteNodesConf(auxFields.ReplaceAllString(conf, "$1"))
 	}
 	return writer.WriteNodesConf(strings.Replace(conf, " myself,master - ", " ", 1))
 }
@@ -78,17 +78,15 @@ func (w *World) replaceInConf(name, old, new string) error {
 		return err
 	}
 	if !strings.Contains(conf, old) {
-		return nonsense("nodes.conf of node %s does not contain %q", name, old)
+		return invalidStep("nodes.conf of node %s does not contain %q", name, old)
 	}
 	return writer.WriteNodesConf(strings.Replace(conf, old, new, 1))
 }
 
-// laterWords matches what Redis 7.0 does not write after an address in nodes.conf: two commas, or a host name and one
-// comma, and then name=value.
-var laterWords = regexp.MustCompile(`(?m)^(\S+ [^ ,]+(?:,[^ ,=]+)?),*(?:,[^ ,=]+=[^ ,]*)+`)
+// auxFields matches the name=value fields after an address in nodes.conf, which Redis 7.0 does not write.
+var auxFields = regexp.MustCompile(`(?m)^(\S+ [^ ,]+(?:,[^ ,=]+)?),*(?:,[^ ,=]+=[^ ,]*)+`)
 
-// editShard changes the shard id of a node that is down to that of another node, or, without one, to one that no other
-// node has.
+// editShard gives a node that is down the shard id of the node like, or a unique one if like is empty.
 func (w *World) editShard(name, like string) error {
 	m, conf, writer, err := w.openConf(name)
 	if err != nil {
@@ -132,8 +130,8 @@ func shardOf(conf, id string) string {
 
 func (w *World) nodesConf(subject string, count int) error {
 	return w.each(subject, func(m *member) error {
-		reader, able := m.Node.(target.ConfReader)
-		if !able {
+		reader, ok := m.Node.(target.ConfReader)
+		if !ok {
 			return &unsupported{"the target cannot show nodes.conf"}
 		}
 		text, err := reader.NodesConf()

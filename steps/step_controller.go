@@ -45,9 +45,9 @@ func (w *World) controllerStatements() []sentence {
 		{`the operation says that (\d+) keys have moved`, func(keys int) error { return s.countsKeys(w, keys) }},
 		{`another controller leads`, func() error { return s.anotherLeads(w) }},
 		{`every operation is completed`, func() error { return s.allCompleted(w) }},
-		{`the progress of the operation has never gone back`, func() error { return s.neverWentBack(w) }},
+		{`the progress of the operation has never gone back`, func() error { return s.progressNeverFell(w) }},
 		{`the controller answers "GET ([^"]*)" by (\d+) and says "([^"]*)"`,
-			func(path string, status int, text string) error { return s.tells(w, path, status, text) }},
+			func(path string, status int, text string) error { return s.answersGET(w, path, status, text) }},
 		{`the operation has moved some slots, not all`, func() error { return s.isHalfway(w) }},
 		{`the controller sees that all nodes agree`, func() error { return s.seesAgreement(w) }},
 	}
@@ -67,18 +67,18 @@ func (s *controlState) asks(w *World, method, path, body string) error {
 	if s.status, s.answer, err = c.ask(w.ctx, method, path, body); err != nil {
 		return w.check("", false, err.Error(), "an answer to "+method+" "+path)
 	}
-	var begun struct{ ID string }
-	if s.status == http.StatusAccepted && json.Unmarshal(s.answer, &begun) == nil {
-		s.remember(c, begun.ID)
+	var started struct{ ID string }
+	if s.status == http.StatusAccepted && json.Unmarshal(s.answer, &started) == nil {
+		s.remember(c, started.ID)
 	}
 	return nil
 }
 
 // remember records an operation, unless the request was about an existing one.
 func (s *controlState) remember(c *controllerProcess, id string) {
-	if op := (begun{c, id}); !slices.Contains(s.begun, op) {
-		s.begun = append(s.begun, op)
-		s.maxProgress, s.decreased, s.looks = 0, "", 0
+	if op := (startedOperation{c, id}); !slices.Contains(s.started, op) {
+		s.started = append(s.started, op)
+		s.maxProgress, s.decreased, s.polls = 0, "", 0
 	}
 	s.operation = id
 }
@@ -116,17 +116,17 @@ func (s *controlState) progress(w *World) (p operationState, answer string, err 
 	if err := json.Unmarshal(data, &p); err != nil {
 		return p, "", w.check("", false, string(data), "an operation")
 	}
-	if s.looks++; p.Progress < s.maxProgress && s.decreased == "" {
+	if s.polls++; p.Progress < s.maxProgress && s.decreased == "" {
 		s.decreased = string(data)
 	}
 	s.maxProgress = max(s.maxProgress, p.Progress)
 	return p, string(data), nil
 }
 
-// neverWentBack checks the progress in all responses about the operation so far.
-func (s *controlState) neverWentBack(w *World) error {
-	if s.looks < 2 {
-		return nonsense("nobody has looked at the operation while it ran; wait for its end first")
+// progressNeverFell checks the progress in all responses about the operation so far.
+func (s *controlState) progressNeverFell(w *World) error {
+	if s.polls < 2 {
+		return invalidStep("no step has polled the operation while it ran; wait for its end first")
 	}
 	return w.check("", s.decreased == "" && s.maxProgress <= 1, cmp.Or(s.decreased, fmt.Sprint(s.maxProgress)),
 		"progress that only rises, up to 1")
@@ -134,7 +134,7 @@ func (s *controlState) neverWentBack(w *World) error {
 
 // allCompleted asks each controller about the operations it was asked to start.
 func (s *controlState) allCompleted(w *World) error {
-	for _, op := range s.begun {
+	for _, op := range s.started {
 		_, data, err := op.by.ask(w.ctx, http.MethodGet, "/operations/"+op.id, "")
 		if err != nil {
 			return w.check("", false, err.Error(), "an answer about operation "+op.id)
@@ -148,8 +148,8 @@ func (s *controlState) allCompleted(w *World) error {
 	return nil
 }
 
-// tells sends a GET and checks its response. Unlike answers, it can be repeated until the response changes.
-func (s *controlState) tells(w *World, path string, status int, text string) error {
+// answersGET sends a GET and checks its response. Unlike answers, it can be polled.
+func (s *controlState) answersGET(w *World, path string, status int, text string) error {
 	c, err := s.running()
 	if err != nil {
 		return err
@@ -239,7 +239,7 @@ func (s *controlState) resume() error {
 			return setPaused(c.cmd.Process, false)
 		}
 	}
-	return nonsense("no controller is paused")
+	return invalidStep("no controller is paused")
 }
 
 func (s *controlState) restart(w *World) error {

@@ -1,12 +1,14 @@
 package steps
 
-// Steps that had other words in an earlier release. Features of users may still have them; steps.md does not list them.
+// Steps that were reworded after a release. They still work in the features of users; docs/steps.md does not list them.
 
 func (w *World) deprecatedActions() []sentence {
 	return []sentence{
-		{`puppet ` + played + ` answers PSYNC with a snapshot that begins with its length in which "([^"]*)" is "([^"]*)"`,
+		{`puppet ` + puppetName +
+			` answers PSYNC with a snapshot that begins with its length in which "([^"]*)" is "([^"]*)"`,
 			w.sendsSnapshot(false)},
-		{`puppet ` + played + ` answers PSYNC with a snapshot (?:that begins with its length|between two marks) in which` +
+		{`puppet ` + puppetName +
+			` answers PSYNC with a snapshot (?:that begins with its length|between two marks) in which` +
 			` "[^"]*" is "[^"]*", of which the end is missing`, w.sendsEndlessSnapshot},
 	}
 }

@@ -16,17 +16,16 @@ func (w *World) wipe(name string) error {
 	if err != nil {
 		return err
 	}
-	wiper, able := m.Node.(target.Wiper)
-	if !able {
+	wiper, ok := m.Node.(target.Wiper)
+	if !ok {
 		return &unsupported{"the target cannot take away a node's files"}
 	}
 	m.wasDown, m.unwritable = true, true
-	w.restored = false // it may keep running but cannot save nodes.conf, so the cluster is not reused
+	w.reusable = false // it may keep running but cannot save nodes.conf, so the cluster is not reused
 	w.recordFault("wipe", name)
 	return wiper.Wipe(w.ctx)
 }
 
-// fillDisk fills the node's disk.
 func (w *World) fillDisk(name string) error {
 	return w.onDisk("fill disk", name, func(m *member, f target.DiskFiller) error {
 		m.wasDown, m.unwritable = true, true
@@ -44,8 +43,8 @@ func (w *World) onDisk(kind, name string, do func(*member, target.DiskFiller) er
 	if err != nil {
 		return err
 	}
-	filler, able := m.Node.(target.DiskFiller)
-	if !able {
+	filler, ok := m.Node.(target.DiskFiller)
+	if !ok {
 		return &unsupported{"the target cannot fill a node's disk"}
 	}
 	w.recordFault(kind, name)

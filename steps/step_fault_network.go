@@ -10,29 +10,29 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// networkFaultActions has the faults that the proxy injects between nodes. They do not affect the connections of the suite
-// and of the scenario's clients.
+// networkFaultActions has the faults that the proxy injects between nodes. They do not affect the connections of the
+// harness and of the scenario's clients.
 func (w *World) networkFaultActions() []sentence {
 	return []sentence{
 		{who + ` (?:is|are) cut off from the others`, w.cutOff},
 		{who + ` (?:is|are) cut off from ` + who, w.cutOffFrom},
 		{`every link between node ` + one + ` and node ` + one + ` breaks`, w.breakLinks},
 		{`(?:replication|migration) between node ` + one + ` and node ` + one + ` stands still`, w.holdReplication},
-		{`everything between nodes arrives in pieces of (\d+) bytes`, w.tear},
-		{`(all|` + frameKinds + `) frames from ` + who + ` to ` + who + ` are lost`, w.loseFrames},
-		{`(all|` + frameKinds + `) frames from ` + who + ` to ` + who +
+		{`everything between nodes arrives in pieces of (\d+) bytes`, w.fragment},
+		{`(all|` + frameTypes + `) frames from ` + who + ` to ` + who + ` are lost`, w.loseFrames},
+		{`(all|` + frameTypes + `) frames from ` + who + ` to ` + who +
 			` take (half a|a quarter of a|\d+) node timeouts? longer`, w.delayFrames},
 		{`the network is whole again`, w.heal},
 	}
 }
 
-// frameKinds matches types of frames: "ping and pong", "auth-req".
-const frameKinds = `[a-z-]+(?: and [a-z-]+)*`
+// frameTypes matches types of frames: "ping and pong", "auth-req".
+const frameTypes = `[a-z-]+(?: and [a-z-]+)*`
 
 func (w *World) networkFaultStatements() []sentence {
 	return []sentence{
-		{`node ` + one + ` says on the bus that it (takes|holds back) writes`, w.saysOfWrites},
-		{who + ` (?:has|have) sent node ` + one + ` (an?|no) ` + frames + `(?: frame)?(?: about node ` + one + `)?`,
+		{`node ` + one + ` says on the bus that it (takes|holds back) writes`, w.pausedFlagIs},
+		{who + ` (?:has|have) sent node ` + one + ` (an?|no) ` + frameName + `(?: frame)?(?: about node ` + one + `)?`,
 			w.hasSentNode},
 		{`no running node has asked for votes`, w.nobodyAskedForVotes},
 	}
@@ -41,13 +41,13 @@ func (w *World) networkFaultStatements() []sentence {
 // proxy returns the proxy between the nodes.
 func (w *World) proxy() (*faults.Proxy, error) {
 	if w.cluster == nil || w.cluster.faults == nil {
-		return nil, nonsense("nothing is in the path of the links; the scenario needs the tag @needs:proxy")
+		return nil, invalidStep("the cluster has no proxy; the scenario needs the tag @needs:proxy")
 	}
 	return w.cluster.faults, nil
 }
 
-// change changes the rules of the proxy for the nodes of two subjects.
-func (w *World) change(kind, one, other string, do func(r *faults.Rules, one, other []string)) error {
+// changeProxyRules changes the rules of the proxy for the nodes of two subjects.
+func (w *World) changeProxyRules(kind, one, other string, do func(r *faults.Rules, one, other []string)) error {
 	p, err := w.proxy()
 	if err != nil {
 		return err
@@ -77,13 +77,13 @@ func (w *World) namesOf(subject string) ([]string, error) {
 }
 
 func (w *World) cutOff(subject string) error {
-	return w.change("cut", subject, "every node", func(r *faults.Rules, group, all []string) {
+	return w.changeProxyRules("cut", subject, "every node", func(r *faults.Rules, group, all []string) {
 		r.Cut(group, slices.DeleteFunc(all, func(name string) bool { return slices.Contains(group, name) }))
 	})
 }
 
 func (w *World) cutOffFrom(one, other string) error {
-	return w.change("cut", one, other, (*faults.Rules).Cut)
+	return w.changeProxyRules("cut", one, other, (*faults.Rules).Cut)
 }
 
 func (w *World) breakLinks(one, other string) error {
@@ -95,7 +95,7 @@ func (w *World) breakLinks(one, other string) error {
 	return err
 }
 
-func (w *World) tear(bytes int) error {
+func (w *World) fragment(bytes int) error {
 	p, err := w.proxy()
 	if err == nil {
 		w.recordFault("tear", p.Nodes()...)
@@ -106,22 +106,22 @@ func (w *World) tear(bytes int) error {
 
 // holdReplication stops replication but not the bus, so that both nodes still know each other's state.
 func (w *World) holdReplication(one, other string) error {
-	return w.change("hold", "node "+one, "node "+other,
+	return w.changeProxyRules("hold", "node "+one, "node "+other,
 		func(r *faults.Rules, one, other []string) { r.Still(one[0], other[0]) })
 }
 
 func (w *World) loseFrames(what, from, to string) error {
-	types, err := typesOf(what)
+	types, err := parseFrameTypes(what)
 	if err != nil {
 		return err
 	}
-	return w.change("lose", from, to, func(r *faults.Rules, from, to []string) {
+	return w.changeProxyRules("lose", from, to, func(r *faults.Rules, from, to []string) {
 		r.Add(faults.Filter{From: from, To: to, Types: types, Drop: true})
 	})
 }
 
 func (w *World) delayFrames(what, from, to, timeouts string) error {
-	types, err := typesOf(what)
+	types, err := parseFrameTypes(what)
 	if err != nil {
 		return err
 	}
@@ -134,13 +134,13 @@ func (w *World) delayFrames(what, from, to, timeouts string) error {
 	default:
 		delay = time.Duration(number(timeouts)) * w.nodeTimeout
 	}
-	return w.change("delay", from, to, func(r *faults.Rules, from, to []string) {
+	return w.changeProxyRules("delay", from, to, func(r *faults.Rules, from, to []string) {
 		r.Add(faults.Filter{From: from, To: to, Types: types, Delay: delay})
 	})
 }
 
-// typesOf parses "all" or "ping and pong".
-func typesOf(what string) ([]bus.Type, error) {
+// parseFrameTypes parses "all" or "ping and pong".
+func parseFrameTypes(what string) ([]bus.Type, error) {
 	if what == "all" {
 		return nil, nil
 	}
@@ -148,7 +148,7 @@ func typesOf(what string) ([]bus.Type, error) {
 	for _, name := range strings.Split(what, " and ") {
 		t, known := bus.TypeOf(name)
 		if !known {
-			return nil, nonsense("there are no %s frames", name)
+			return nil, invalidStep("unknown frame type %q", name)
 		}
 		types = append(types, t)
 	}
@@ -164,8 +164,8 @@ func (w *World) heal() error {
 	return err
 }
 
-// saysOfWrites checks the last ping or pong that the proxy saw.
-func (w *World) saysOfWrites(name, what string) error {
+// pausedFlagIs checks the flag PAUSED in the node's last ping or pong.
+func (w *World) pausedFlagIs(name, what string) error {
 	p, err := w.proxy()
 	if err != nil {
 		return err

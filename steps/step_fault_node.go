@@ -22,7 +22,7 @@ func (w *World) nodeFaultActions() []sentence {
 		{`every node is restarted`, w.restartAll},
 		{`node ` + one + ` is paused`, w.pause},
 		{`node ` + one + ` is resumed`, w.resume},
-		{`node ` + one + ` stands still for half a node timeout`, w.standStill},
+		{`node ` + one + ` stands still for half a node timeout`, w.pauseBriefly},
 	}
 }
 
@@ -44,14 +44,14 @@ func (w *World) kill(names string) error {
 	var killing sync.WaitGroup
 	w.recordFault("kill", strings.Split(names, ", ")...)
 	for i, m := range members {
-		killer, able := m.Node.(target.Killer)
-		if !able {
+		killer, ok := m.Node.(target.Killer)
+		if !ok {
 			return &unsupported{"the target cannot kill a node"}
 		}
 		killing.Go(func() { errs[i] = killer.Kill(w.ctx) })
 	}
 	killing.Wait()
-	w.takenDown(members)
+	w.markDown(members)
 	return firstError(errs)
 }
 
@@ -61,18 +61,18 @@ func (w *World) stop(name string) error {
 	if err != nil {
 		return err
 	}
-	stopper, able := m.Node.(target.Stopper)
-	if !able {
+	stopper, ok := m.Node.(target.Stopper)
+	if !ok {
 		return &unsupported{"the target cannot stop a node"}
 	}
 	w.recordFault("stop", name)
 	err = stopper.Stop(w.ctx)
-	w.takenDown([]*member{m})
+	w.markDown([]*member{m})
 	return err
 }
 
-// killGreatest kills the node with the greatest id: where one of several replicas has to act, Redis leaves that to the
-// one with the smallest id, even if that one has failed.
+// killGreatest kills the node with the greatest id. If one of several replicas has to act, Redis picks the one with the
+// least id, even if it has failed.
 func (w *World) killGreatest(names string) error {
 	members, err := w.nodes(names)
 	if err != nil {
@@ -82,8 +82,8 @@ func (w *World) killGreatest(names string) error {
 	return w.kill(greatest.name)
 }
 
-// takenDown marks nodes as down and closes all connections to them.
-func (w *World) takenDown(members []*member) {
+// markDown marks nodes as down and closes all connections to them.
+func (w *World) markDown(members []*member) {
 	for _, m := range members {
 		m.down, m.wasDown = true, true
 		w.disconnect(m)
@@ -91,7 +91,7 @@ func (w *World) takenDown(members []*member) {
 }
 
 func (w *World) disconnect(m *member) {
-	m.hangUp()
+	m.disconnect()
 	for _, c := range w.clients {
 		c.drop(m)
 	}
@@ -106,9 +106,9 @@ func (w *World) restart(name string) error {
 	return w.restartMember(m)
 }
 
-// lastLineOf returns the last line of a node's log, after a colon, or "".
-func (w *World) lastLineOf(m *member) string {
-	if reader, can := m.Node.(target.LogReader); can {
+// lastLogLine returns the last line of a node's log, after a colon, or "".
+func (w *World) lastLogLine(m *member) string {
+	if reader, ok := m.Node.(target.LogReader); ok {
 		if log, err := reader.Log(); err == nil && strings.TrimSpace(log) != "" {
 			lines := strings.Split(strings.TrimSpace(log), "\n")
 			return ": " + lines[len(lines)-1]
@@ -118,14 +118,14 @@ func (w *World) lastLineOf(m *member) string {
 }
 
 func (w *World) restartMember(m *member) error {
-	restarter, able := m.Node.(target.Restarter)
-	if !able {
+	restarter, ok := m.Node.(target.Restarter)
+	if !ok {
 		return &unsupported{"the target cannot restart a node"}
 	}
 	w.disconnect(m)
 	err := restarter.Restart(w.ctx)
 	if ended := (*target.EndedError)(nil); errors.As(err, &ended) {
-		return w.check(m.name, false, "it does not start: "+ended.Error()+w.lastLineOf(m),
+		return w.check(m.name, false, "it does not start: "+ended.Error()+w.lastLogLine(m),
 			"a node that starts with its files")
 	}
 	if err != nil {
@@ -153,11 +153,15 @@ func (w *World) restartAll() error {
 }
 
 func (w *World) pause(name string) error {
-	return w.pausing("pause", name, true, func(p target.Pauser, ctx context.Context) error { return p.Pause(ctx) })
+	return w.pauseOrResume("pause", name, true, func(p target.Pauser, ctx context.Context) error {
+		return p.Pause(ctx)
+	})
 }
 
 func (w *World) resume(name string) error {
-	return w.pausing("resume", name, false, func(p target.Pauser, ctx context.Context) error { return p.Resume(ctx) })
+	return w.pauseOrResume("resume", name, false, func(p target.Pauser, ctx context.Context) error {
+		return p.Resume(ctx)
+	})
 }
 
 func (w *World) doesNotAnswer(name string) error {
@@ -183,8 +187,8 @@ func (w *World) refusesToStart(name string) error {
 	return errors.Join(w.kill(name), w.check(name, false, "it started", "a refusal"))
 }
 
-// standStill pauses a node for a shorter time than its peers need to suspect it.
-func (w *World) standStill(name string) error {
+// pauseBriefly pauses a node for half a node timeout, too short for its peers to suspect it.
+func (w *World) pauseBriefly(name string) error {
 	if err := w.pause(name); err != nil {
 		return err
 	}
@@ -196,13 +200,13 @@ func (w *World) standStill(name string) error {
 	return w.resume(name)
 }
 
-func (w *World) pausing(kind, name string, down bool, do func(target.Pauser, context.Context) error) error {
+func (w *World) pauseOrResume(kind, name string, down bool, do func(target.Pauser, context.Context) error) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	pauser, able := m.Node.(target.Pauser)
-	if !able {
+	pauser, ok := m.Node.(target.Pauser)
+	if !ok {
 		return &unsupported{"the target cannot pause a node"}
 	}
 	w.disconnect(m)
@@ -223,15 +227,15 @@ func firstError(errs []error) error {
 	return nil
 }
 
-// refusesByAssertion is refusesToStart for files at which redis-server ends on purpose with the report of a crash. That
-// report then breaks no invariant; any other crash still does.
+// refusesByAssertion is like refusesToStart, but accepts a failed assertion, with which redis-server rejects some
+// files. Any other crash still violates the invariants.
 func (w *World) refusesByAssertion(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	reader, able := m.Node.(target.LogReader)
-	if !able {
+	reader, ok := m.Node.(target.LogReader)
+	if !ok {
 		return w.refusesToStart(name)
 	}
 	if err := w.noCrash(); err != nil {
@@ -245,7 +249,7 @@ func (w *World) refusesByAssertion(name string) error {
 		return fmt.Errorf("reading the log of node %s: %w", name, err)
 	}
 	if strings.Contains(log, "ASSERTION FAILED") || strings.Contains(log, "Guru Meditation") {
-		m.excusedLog, w.restored = log, false
+		m.excusedLog, w.reusable = log, false
 	}
 	return nil
 }

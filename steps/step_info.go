@@ -19,7 +19,7 @@ func (w *World) infoSays(command, subject string, table *godog.Table) error {
 	return w.each(subject, func(m *member) error {
 		info, err := m.info(w.ctx, strings.Fields(command)...)
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		for _, row := range table.Rows[1:] {
 			field := row.Cells[0].Value
@@ -28,7 +28,7 @@ func (w *World) infoSays(command, subject string, table *godog.Table) error {
 				return err
 			}
 			value, is := info[field]
-			if err := w.check(m.name, is && fits(want, value), field+" "+value, field+" "+want); err != nil {
+			if err := w.check(m.name, is && matchesPattern(want, value), field+" "+value, field+" "+want); err != nil {
 				return err
 			}
 		}
@@ -41,7 +41,7 @@ func (w *World) messagesAddUp(subject string) error {
 	return w.each(subject, func(m *member) error {
 		info, err := m.info(w.ctx, "CLUSTER", "INFO")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		for _, direction := range []string{"sent", "received"} {
 			total, sum := "cluster_stats_messages_"+direction, 0
@@ -65,7 +65,7 @@ func (w *World) infoAgrees(names, field string) error {
 	return w.each("nodes "+names, func(m *member) error {
 		info, err := m.info(w.ctx, "INFO", "replication")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		if first == "" {
 			first = info[field]

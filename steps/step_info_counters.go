@@ -24,15 +24,15 @@ var counters = strings.Fields(`keyspace_hits keyspace_misses rdb_changes_since_l
 	total_connections_received connected_clients blocked_clients tracking_clients tracking_total_keys
 	tracking_total_prefixes pubsub_channels pubsub_patterns pubsubshard_channels`)
 
-// counterNames are short names in the tables.
+// counterNames maps the short names in tables to fields of INFO.
 var counterNames = map[string]string{
 	"hit": "keyspace_hits", "hits": "keyspace_hits", "miss": "keyspace_misses", "misses": "keyspace_misses",
 	"change": "rdb_changes_since_last_save", "changes": "rdb_changes_since_last_save",
 }
 
-// countsRequests sends the requests of the first column one after the other on one connection. The second has all that
-// INFO counts of each, apart from the call itself: "2 hits, 1 miss", "failed with ERR", "rejected with ERR", "queued",
-// "1 call of get", "1 tracking_clients".
+// countsRequests sends the requests of the first column on one connection. The second column lists all counters that
+// each request changes, besides its own call: "2 hits, 1 miss", "failed with ERR", "rejected with ERR", "queued", "1
+// call of get", "1 tracking_clients".
 func (w *World) countsRequests(name string, table *godog.Table) error {
 	m, err := w.node(name)
 	if err != nil {
@@ -42,7 +42,7 @@ func (w *World) countsRequests(name string, table *godog.Table) error {
 	if err != nil {
 		return err
 	}
-	if _, err := w.client("first").do(m, "PING"); err != nil { // so that it is connected
+	if _, err := w.client("first").do(m, "PING"); err != nil { // connect before counting
 		return err
 	}
 	before, err := w.countsOf(m)
@@ -116,7 +116,7 @@ func expectedCounts(command, text string) (map[string]int, error) {
 		} else if part == "queued" {
 			own = part
 		} else if part != "nothing else" {
-			return nil, nonsense("%q is nothing that INFO counts", part)
+			return nil, invalidStep("%q is not a counter of INFO", part)
 		}
 	}
 	if own != "queued" && own != "unknown" {
@@ -129,7 +129,7 @@ func expectedCounts(command, text string) (map[string]int, error) {
 func (w *World) countsOf(m *member) (map[string]int, error) {
 	info, err := m.info(w.ctx, "INFO", "clients", "stats", "persistence", "commandstats", "errorstats")
 	if err != nil {
-		return nil, w.silence(m, err)
+		return nil, w.noAnswer(m, err)
 	}
 	counts := map[string]int{}
 	for field, value := range info {
@@ -148,7 +148,7 @@ func (w *World) countsOf(m *member) (map[string]int, error) {
 	return counts, nil
 }
 
-// differences returns what has changed, as countsText does.
+// differences formats the counters that have changed.
 func differences(before, after map[string]int) string {
 	changed := map[string]int{}
 	for _, counts := range []map[string]int{before, after} {

@@ -6,6 +6,8 @@ import (
 	"github.com/cucumber/godog"
 )
 
+// Steps that save INFO, and compare it later.
+
 func (w *World) notedInfoActions() []sentence {
 	return []sentence{
 		{`(CLUSTER INFO|INFO [a-z]+) on ` + who + ` is noted`, w.noteInfo},
@@ -14,34 +16,36 @@ func (w *World) notedInfoActions() []sentence {
 
 func (w *World) notedInfoStatements() []sentence {
 	return []sentence{
-		{`INFO replication on node ` + one + ` has as (\w+) the (\w+) that was noted on node ` + one, w.hasNoted},
-		{`INFO replication on node ` + one + ` has another (\w+) than was noted on node ` + one, w.hasOtherThanNoted},
+		{`INFO replication on node ` + one + ` has as (\w+) the (\w+) that was noted on node ` + one,
+			w.infoEqualsNoted},
+		{`INFO replication on node ` + one + ` has another (\w+) than was noted on node ` + one,
+			w.infoDiffersFromNoted},
 		{`(CLUSTER INFO|INFO [a-z]+) on ` + who + ` has risen by:`, w.infoHasRisen},
 	}
 }
 
-// hasNoted compares a field with one that INFO replication had on a node when it was noted.
-func (w *World) hasNoted(name, field, earlier, other string) error {
-	got, noted, err := w.sinceNoted(name, field, other, earlier)
+// infoEqualsNoted compares a field of INFO replication with the saved value of a field on another node.
+func (w *World) infoEqualsNoted(name, field, earlier, other string) error {
+	got, noted, err := w.currentAndNoted(name, field, other, earlier)
 	if err != nil {
 		return err
 	}
 	return w.checkEqual(name, field+" "+got, field+" "+noted)
 }
 
-func (w *World) hasOtherThanNoted(name, field, other string) error {
-	got, noted, err := w.sinceNoted(name, field, other, field)
+func (w *World) infoDiffersFromNoted(name, field, other string) error {
+	got, noted, err := w.currentAndNoted(name, field, other, field)
 	if err != nil {
 		return err
 	}
 	return w.check(name, got != "" && got != noted, field+" "+got, "another "+field+" than "+noted)
 }
 
-// sinceNoted returns a field of INFO replication on a node, and the noted value of a field on another one.
-func (w *World) sinceNoted(name, field, other, earlier string) (got, noted string, err error) {
+// currentAndNoted returns a field of INFO replication on a node, and the noted value of a field on another one.
+func (w *World) currentAndNoted(name, field, other, earlier string) (got, noted string, err error) {
 	before, exists := w.notedInfo["INFO replication "+other]
 	if !exists || before[earlier] == "" {
-		return "", "", nonsense("%s of INFO replication on node %s was not noted", earlier, other)
+		return "", "", invalidStep("%s of INFO replication on node %s was not noted", earlier, other)
 	}
 	m, err := w.node(name)
 	if err != nil {
@@ -49,7 +53,7 @@ func (w *World) sinceNoted(name, field, other, earlier string) (got, noted strin
 	}
 	info, err := m.info(w.ctx, "INFO", "replication")
 	if err != nil {
-		return "", "", w.silence(m, err)
+		return "", "", w.noAnswer(m, err)
 	}
 	return info[field], before[earlier], nil
 }
@@ -59,7 +63,7 @@ func (w *World) noteInfo(command, subject string) error {
 	return w.each(subject, func(m *member) error {
 		info, err := m.info(w.ctx, strings.Fields(command)...)
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		if w.notedInfo == nil {
 			w.notedInfo = map[string]map[string]string{}
@@ -74,11 +78,11 @@ func (w *World) infoHasRisen(command, subject string, table *godog.Table) error 
 	return w.each(subject, func(m *member) error {
 		before, noted := w.notedInfo[command+" "+m.name]
 		if !noted {
-			return nonsense("%s on node %s was not noted", command, m.name)
+			return invalidStep("%s on node %s was not noted", command, m.name)
 		}
 		info, err := m.info(w.ctx, strings.Fields(command)...)
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		for _, row := range table.Rows[1:] {
 			field, by := row.Cells[0].Value, row.Cells[1].Value

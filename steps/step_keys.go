@@ -16,8 +16,9 @@ func (w *World) keyActions() []sentence {
 		{`a cluster client writes (\d+) keys`, w.writesKeys},
 		{`a cluster client writes (\d+) keys tagged "([^"]*)"`, w.writesTagged},
 		{`a cluster client writes (\d+) keys of slots (\d+)-(\d+)`, w.writesKeysOfSlots},
-		{`a client that knows only node ` + one + ` writes (\d+) keys and remembers every MOVED`, w.learnerWrites},
-		{`a client that asked node ` + one + ` for CLUSTER SLOTS writes (\d+) keys`, w.informedWrites},
+		{`a client that knows only node ` + one + ` writes (\d+) keys and remembers every MOVED`,
+			w.writesFollowingMoved},
+		{`a client that asked node ` + one + ` for CLUSTER SLOTS writes (\d+) keys`, w.writesWithSlotMap},
 	}
 }
 
@@ -27,7 +28,7 @@ func (w *World) keyStatements() []sentence {
 			` agrees with an independent CRC16 for (\d+) random binary keys of up to (\d+) bytes`, w.keySlotsOfBinary},
 		{`CLUSTER KEYSLOT on node ` + one +
 			` agrees with an independent CRC16 for (\d+) random keys with braces in them`, w.keySlotsOfBraces},
-		{`each of the keys lies on the node that owns its slot, and nowhere else`, w.keysLieWithOwners},
+		{`each of the keys lies on the node that owns its slot, and nowhere else`, w.keysAreOnOwners},
 		{`a cluster client reads every one of the keys back`, w.readsAllBack},
 		{`it was redirected at least once`, w.wasRedirected},
 		{`it was not redirected at all`, w.wasNotRedirected},
@@ -72,7 +73,7 @@ func (w *World) writesKeysOfSlots(count, from, to int) error {
 	return w.write(&w.data)
 }
 
-func (w *World) learnerWrites(name string, count int) error {
+func (w *World) writesFollowingMoved(name string, count int) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
@@ -82,7 +83,7 @@ func (w *World) learnerWrites(name string, count int) error {
 	return w.writeOneByOne()
 }
 
-func (w *World) informedWrites(name string, count int) error {
+func (w *World) writesWithSlotMap(name string, count int) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
@@ -127,12 +128,12 @@ func (w *World) writesAgain() error {
 }
 
 func (w *World) keySlotsOfBinary(name string, count, longest int) error {
-	return w.keySlotsAgree(name, randomKeys(w.chance(), count, longest, ""))
+	return w.keySlotsAgree(name, randomKeys(w.random(), count, longest, ""))
 }
 
 func (w *World) keySlotsOfBraces(name string, count int) error {
 	const shortKey = 12
-	return w.keySlotsAgree(name, randomKeys(w.chance(), count, shortKey, "{}ab"))
+	return w.keySlotsAgree(name, randomKeys(w.random(), count, shortKey, "{}ab"))
 }
 
 func (w *World) keySlotsAgree(name string, keys []string) error {
@@ -155,8 +156,8 @@ func (w *World) keySlotsAgree(name string, keys []string) error {
 // primaries returns the nodes that had slots when the cluster was formed.
 func (w *World) primaries() []*member { return w.cluster.members[:w.cluster.shape.Primaries] }
 
-// serving returns the running nodes that now describe themselves as primaries.
-func (w *World) serving() ([]*member, error) {
+// currentPrimaries returns the running nodes that say they are primaries.
+func (w *World) currentPrimaries() ([]*member, error) {
 	var primaries []*member
 	err := w.eachView("every running node", func(v *view) error {
 		if v.role(v.of.name) == "primary" {
@@ -167,8 +168,8 @@ func (w *World) serving() ([]*member, error) {
 	return primaries, err
 }
 
-func (w *World) keysLieWithOwners() error {
-	primaries, err := w.serving()
+func (w *World) keysAreOnOwners() error {
+	primaries, err := w.currentPrimaries()
 	if err != nil {
 		return err
 	}
@@ -181,7 +182,7 @@ func (w *World) keysLieWithOwners() error {
 		owner := v.owner(wire.SlotOf(key))
 		want[owner] = append(want[owner], key)
 	}
-	held, err := w.held(primaries)
+	held, err := w.keysHeld(primaries)
 	for _, m := range primaries {
 		if err == nil {
 			err = w.checkKeys(m, held[m], want[m.name])

@@ -8,7 +8,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// How many keys nodes hold, by the different commands that count or list them.
+// Steps that count the keys of nodes and slots.
 
 func (w *World) keyCountStatements() []sentence {
 	return []sentence{

@@ -16,7 +16,7 @@ func (w *World) scanStatements() []sentence {
 	}
 }
 
-// scansAddUp scans every primary.
+// scansAddUp checks that SCAN of all primaries finds exactly the scenario's keys.
 func (w *World) scansAddUp() error {
 	var found []string
 	for _, m := range w.primaries() {
@@ -63,8 +63,8 @@ func (w *World) scanFindsTheRest(name string, from, to int) error {
 	return w.checkKeys(m, slices.DeleteFunc(found, gone), w.data.keys())
 }
 
-// clusterScanFinds follows the cursors of CLUSTERSCAN from node to node: clients send a cursor where they would send a
-// key of this name.
+// clusterScanFinds follows the cursors of CLUSTERSCAN from node to node. A cursor is routed like a key of the same
+// name.
 func (w *World) clusterScanFinds() error {
 	first := w.cluster.members[0]
 	v, err := w.view(first)
@@ -79,12 +79,13 @@ func (w *World) clusterScanFinds() error {
 	return w.checkKeys(first, found, w.data.keys())
 }
 
-// scan returns what SCAN gives on a node, sorted and once each. It calls between after each reply, with the last key.
+// scan returns the sorted, distinct keys that SCAN finds on a node. It calls between after each reply, with the last
+// key.
 func (w *World) scan(m *member, between func(last string) error) ([]string, error) {
 	return w.scanWith("SCAN", func(string) (*member, error) { return m, nil }, between)
 }
 
-// scanWith is scan for a command whose cursor selects the node.
+// scanWith scans with a command whose cursor selects the node.
 func (w *World) scanWith(
 	command string, at func(cursor string) (*member, error), between func(last string) error,
 ) ([]string, error) {

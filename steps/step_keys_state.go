@@ -12,31 +12,31 @@ import (
 
 func (w *World) keyStateActions() []sentence {
 	return []sentence{
-		{`node ` + one + ` has the results of every write command, and awkward values of every type`, w.fillForPortraits},
+		{`node ` + one + ` has the results of every write command, and awkward values of every type`, w.writeAllValues},
 		{`each key on node ` + one + ` is replaced by its (copy|restored dump)`, w.replaceEach},
-		{`every key and function on node ` + one + ` is noted`, w.notePortraits},
-		{`node ` + one + ` loses the keys that an append-only file of commands cannot keep`, w.deleteUnwritable},
+		{`every key and function on node ` + one + ` is noted`, w.noteKeyStates},
+		{`node ` + one + ` loses the keys that an append-only file of commands cannot keep`, w.deleteKeysLostInAOF},
 	}
 }
 
 func (w *World) keyStateStatements() []sentence {
 	return []sentence{
 		{`every key and function on node ` + one + ` is as it was`,
-			w.isAsItWas},
-		{`every key and function on node ` + one + ` is as the same writes leave it`, w.hasTheSameWrites},
+			w.keysAndFunctionsUnchanged},
+		{`every key and function on node ` + one + ` is as the same writes leave it`, w.matchesNotedWrites},
 		{`every key on node ` + one + ` is as it was`,
-			func(name string) error { return w.keysAreAsTheyWere(name, 0) }},
+			func(name string) error { return w.keysUnchanged(name, 0) }},
 		{`every key on node ` + one + ` is as it was, but may expire a second later`,
-			func(name string) error { return w.keysAreAsTheyWere(name, expirySlack) }},
+			func(name string) error { return w.keysUnchanged(name, expirySlack) }},
 	}
 }
 
 //go:embed data_values.txt
 var valuesText string
 
-// awkwardTexts returns strings that a server may take for numbers, or that are at the limits of how it stores strings.
-func awkwardTexts() []string {
-	texts := slices.Concat(numbers, []string{
+// edgeStrings returns strings that look like numbers, or whose length is at the limit of an encoding.
+func edgeStrings() []string {
+	texts := slices.Concat(edgeNumbers, []string{
 		"01234", "+49", "1e5", "0.1", "1.0", "-", "1 ", "0x10", "inf", "-inf", "nan", "00", "-01", "63", "64", "127",
 		"128", "-4096", "8388608", "2147483648", "-9223372036854775809", "18446744073709551615", "18446744073709551616",
 		"a\x00b", "\x00", "\r\n", "\xff\xfe",
@@ -53,10 +53,10 @@ func awkwardTexts() []string {
 	return texts
 }
 
-// awkwardWrites creates one key of each type for each text, and one of each type with all texts.
-func awkwardWrites(tag string) (all [][]string) {
+// edgeWrites creates one key of each type for each text, and one of each type with all texts.
+func edgeWrites(tag string) (all [][]string) {
 	var together [5][]string
-	for n, text := range awkwardTexts() {
+	for n, text := range edgeStrings() {
 		items := [][]string{{text}, {text}, {text, text}, {itoa(n), text}, {text, text}}
 		all = append(all, []string{"SET", fmt.Sprintf("{%s}SET:%d", tag, n), text})
 		for i, command := range []string{"RPUSH", "SADD", "HSET", "ZADD", "XADD"} {
@@ -65,7 +65,7 @@ func awkwardWrites(tag string) (all [][]string) {
 			if command == "XADD" {
 				key = append(key, "1-1")
 			}
-			if len(text) < 100 { // the long ones are with all others
+			if len(text) < 100 { // long texts go only into the combined keys
 				all = append(all, append(key, items[i]...))
 			}
 			if n%3 == i%3 {
@@ -83,8 +83,8 @@ func awkwardWrites(tag string) (all [][]string) {
 	return all
 }
 
-// fillForPortraits writes the keys, and notes what they are.
-func (w *World) fillForPortraits(name string) error {
+// writeAllValues sends every write command, writes edge cases of every type, and saves the state of all keys.
+func (w *World) writeAllValues(name string) error {
 	m, tag, err := w.nodeWithTag(name)
 	if err != nil {
 		return err
@@ -108,40 +108,41 @@ func (w *World) fillForPortraits(name string) error {
 			b.add(request, fmt.Sprintf("{%s}%d:", tag, n))
 		}
 	}
-	b.requests = append(b.requests, awkwardWrites(tag)...)
+	b.requests = append(b.requests, edgeWrites(tag)...)
 	if err := b.send(); err != nil {
 		return err
 	}
-	if err := w.notePortraits(name); err != nil {
+	if err := w.noteKeyStates(name); err != nil {
 		return err
 	}
 	const least = 400
-	return w.check(name, len(w.noted) > least, fmt.Sprintf("%d keys", len(w.noted)), fmt.Sprintf("over %d keys", least))
+	return w.check(name, len(w.notedKeys) > least, fmt.Sprintf("%d keys", len(w.notedKeys)),
+		fmt.Sprintf("over %d keys", least))
 }
 
-func (w *World) notePortraits(name string) error {
+func (w *World) noteKeyStates(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	w.noted, err = w.portraits(m)
+	w.notedKeys, err = w.keyStates(m)
 	return err
 }
 
-// idempotent is in the portrait of a stream with settings that Valkey's atomic migration does not know (XCFGSET).
+// idempotent appears in the state of a stream with XCFGSET settings, which Valkey's atomic migration does not know.
 const idempotent = `bulk "idmp-maxsize", integer 10,`
 
-// deleteUnwritable also deletes vector sets, on which Redis 8.8 fails.
-func (w *World) deleteUnwritable(name string) error {
+// deleteKeysLostInAOF deletes the keys that commands cannot recreate, and vector sets, on which Redis 8.8 fails.
+func (w *World) deleteKeysLostInAOF(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
 	request := []string{"DEL"}
-	for key, p := range w.noted {
+	for key, p := range w.notedKeys {
 		if p.dangling || strings.HasPrefix(p.text, "vectorset") || strings.Contains(p.text, idempotent) {
 			request = append(request, key)
-			delete(w.noted, key)
+			delete(w.notedKeys, key)
 		}
 	}
 	reply, err := w.client("first").do(m, request...)
@@ -151,51 +152,51 @@ func (w *World) deleteUnwritable(name string) error {
 	return w.checkEqual(name, reply.Text, itoa(len(request)-1))
 }
 
-// isAsItWas compares a node's keys and functions with those that were noted.
-func (w *World) isAsItWas(name string) error {
-	got, err := w.portraitsFor(name)
+// keysAndFunctionsUnchanged compares a node's keys and functions with the saved state.
+func (w *World) keysAndFunctionsUnchanged(name string) error {
+	got, err := w.keyStatesToCompare(name)
 	if err != nil {
 		return err
 	}
-	return w.checkPortraits(name, got, w.noted, 0)
+	return w.checkKeyStates(name, got, w.notedKeys, 0)
 }
 
-// keysAreAsTheyWere compares the keys alone. Times may differ by slack milliseconds.
-func (w *World) keysAreAsTheyWere(name string, slack int64) error {
-	got, err := w.portraitsFor(name)
+// keysUnchanged compares only the keys. Expiry times may differ by slack milliseconds.
+func (w *World) keysUnchanged(name string, slack int64) error {
+	got, err := w.keyStatesToCompare(name)
 	if err != nil {
 		return err
 	}
-	got[functionsKey] = w.noted[functionsKey]
-	return w.checkPortraits(name, got, w.noted, slack)
+	got[functionsKey] = w.notedKeys[functionsKey]
+	return w.checkKeyStates(name, got, w.notedKeys, slack)
 }
 
-// portraitsFor reads a node to compare it with what was noted.
-func (w *World) portraitsFor(name string) (map[string]portrait, error) {
+// keyStatesToCompare reads a node's keys. It fails if no state was saved before.
+func (w *World) keyStatesToCompare(name string) (map[string]keyState, error) {
 	m, err := w.node(name)
 	if err != nil {
 		return nil, err
 	}
-	if w.noted == nil {
-		return nil, nonsense("nothing was noted")
+	if w.notedKeys == nil {
+		return nil, invalidStep("no step has noted the keys")
 	}
-	return w.portraits(m)
+	return w.keyStates(m)
 }
 
-// readCounts matches what XINFO STREAM tells of how many entries a group has read. Servers need not tell replicas.
+// readCounts matches the read counters of a group in XINFO STREAM, which servers need not replicate.
 var readCounts = regexp.MustCompile(`bulk "(entries-read|lag)", (integer -?\d+|null bulk)`)
 
-// hasTheSameWrites compares a node that has run the same writes, such as a replica, with what was noted.
-func (w *World) hasTheSameWrites(name string) error {
-	got, err := w.portraitsFor(name)
+// matchesNotedWrites compares the saved state with a node that ran the same writes, such as a replica.
+func (w *World) matchesNotedWrites(name string) error {
+	got, err := w.keyStatesToCompare(name)
 	if err != nil {
 		return err
 	}
-	return w.checkPortraits(name, withoutCounts(got), withoutCounts(w.noted), 0)
+	return w.checkKeyStates(name, withoutCounts(got), withoutCounts(w.notedKeys), 0)
 }
 
-func withoutCounts(all map[string]portrait) map[string]portrait {
-	found := map[string]portrait{}
+func withoutCounts(all map[string]keyState) map[string]keyState {
+	found := map[string]keyState{}
 	for key, p := range all {
 		if strings.HasPrefix(p.text, "stream") {
 			p.text = readCounts.ReplaceAllString(p.text, "")
@@ -211,14 +212,14 @@ func (w *World) replaceEach(name, by string) error {
 	if err != nil {
 		return err
 	}
-	held, err := w.held([]*member{m})
+	held, err := w.keysHeld([]*member{m})
 	if err != nil {
 		return err
 	}
 	b := &batch{w: w, m: m}
 	if by == "copy" {
 		for _, key := range held[m] {
-			if !strings.HasPrefix(w.noted[key].text, "vectorset") { // Redis cannot copy these
+			if !strings.HasPrefix(w.notedKeys[key].text, "vectorset") { // Redis cannot copy these
 				copied := key + ":copy"
 				b.requests = append(b.requests, []string{"COPY", key, copied}, []string{"RENAME", copied, key})
 			}

@@ -10,7 +10,8 @@ import (
 
 func (w *World) dataTypeActions() []sentence {
 	return []sentence{
-		{`a cluster client writes (\d+) keys of every kind of slots (\d+)-(\d+), some of which expire`, w.writesKinds},
+		{`a cluster client writes (\d+) keys of every kind of slots (\d+)-(\d+), some of which expire`,
+			w.writesAllTypes},
 		{`(\d+) random writes of every kind go to node ` + one + ` while the link to node ` + one +
 			` is cut (\d+) times`, w.writesAtRandom},
 	}
@@ -23,19 +24,19 @@ func (w *World) dataTypeStatements() []sentence {
 	}
 }
 
-// writesKinds creates keys of all types and saves their contents. A third of them have an expiry that is longer than
+// writesAllTypes creates keys of all types and saves their contents. A third of them have an expiry that is longer than
 // any scenario.
-func (w *World) writesKinds(count, from, to int) error {
+func (w *World) writesAllTypes(count, from, to int) error {
 	c, err := w.clusterClient()
 	if err != nil {
 		return err
 	}
 	defer c.close()
-	r := w.chance()
+	r := w.random()
 	keys := keysOfSlots(count, wire.SlotRange{From: from, To: to}, "\r\n\x00\xff")
 	creates, expires := map[string][]string{}, map[string][]string{}
 	for i, key := range keys {
-		creates[key] = kindOf(i).create(r, key)
+		creates[key] = typeOfKey(i).create(r, key)
 		expires[key] = []string{"PERSIST", key}
 		if r.IntN(3) == 0 {
 			expires[key] = []string{"EXPIRE", key, itoa(1000 + r.IntN(1000))}
@@ -60,9 +61,9 @@ const expirySlack = 1000
 
 func (w *World) contentsAreKept() error {
 	if w.data.contents == nil {
-		return nonsense("no keys of every kind were written")
+		return invalidStep("no keys of every kind were written")
 	}
-	if err := w.keysLieWithOwners(); err != nil {
+	if err := w.keysAreOnOwners(); err != nil {
 		return err
 	}
 	c, err := w.clusterClient()
@@ -84,8 +85,7 @@ const (
 	keysOfTag    = 100
 )
 
-// writesAtRandom changes keys in the node's slots. Meanwhile it cuts the link to the replica whenever that is up, at
-// each side in turn.
+// writesAtRandom changes keys in the node's slots. Meanwhile it cuts the link to the replica, from each side in turn.
 func (w *World) writesAtRandom(count int, name, replicaName string, cuts int) error {
 	members, err := w.nodes(name + ", " + replicaName)
 	if err != nil {
@@ -97,13 +97,13 @@ func (w *World) writesAtRandom(count int, name, replicaName string, cuts int) er
 	}
 	line, _ := v.line(name)
 	if len(line.Slots) == 0 {
-		return nonsense("node %s has no slots", name)
+		return invalidStep("node %s has no slots", name)
 	}
 	var tags []string
 	for i := range randomTags {
 		tags = append(tags, keyOfSlot(line.Slots[0].From+i))
 	}
-	r, done := w.chance(), 0
+	r, done := w.random(), 0
 	for written := 0; written < count || done < cuts; {
 		n := writesAtOnce
 		if written >= count { // continue until the link was cut often enough

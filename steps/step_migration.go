@@ -23,8 +23,8 @@ func (w *World) migrationActions() []sentence {
 
 func (w *World) migrationStatements() []sentence {
 	return []sentence{
-		{`each of the keys lies on node ` + one + ` with its value`, w.keysLieOn},
-		{`each of the keys lies on node ` + one + ` with its value, and not on node ` + one, w.keysLieOnNotOn},
+		{`each of the keys lies on node ` + one + ` with its value`, w.keysAreOn},
+		{`each of the keys lies on node ` + one + ` with its value, and not on node ` + one, w.keysAreOnlyOn},
 		{`strings of every encoding that were dumped on node ` + one + ` and restored on node ` + one + ` are the same`,
 			w.dumpsSurvive},
 		{`a MIGRATE of every key of slot (\d+) from node ` + one + ` to node ` + one + ` fails with (.+)`,
@@ -32,8 +32,8 @@ func (w *World) migrationStatements() []sentence {
 	}
 }
 
-// opened is a slot that is open between two nodes.
-type opened struct {
+// openedSlot is a slot that is open between two nodes.
+type openedSlot struct {
 	slot     int
 	from, to string
 }
@@ -48,7 +48,7 @@ func (w *World) openSlots(first, last int, from, to string) error {
 }
 
 func (w *World) openSlot(slot int, from, to string) error {
-	w.opened = append(w.opened, opened{slot, from, to})
+	w.opened = append(w.opened, openedSlot{slot, from, to})
 	if err := w.gives(fmt.Sprintf("CLUSTER SETSLOT %d IMPORTING <%s.id>", slot, from), to, `simple "OK"`); err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (w *World) moveSlots(from, to int, source, destination string) error {
 		if err := w.openSlot(slot, source, destination); err != nil {
 			return err
 		}
-		if err := w.empty(source, slot, destination, movedAtOnce); err != nil {
+		if err := w.migrateSlotKeys(source, slot, destination, keysPerMigrate); err != nil {
 			return err
 		}
 		if err := w.assignEverywhere(slot, destination); err != nil {
@@ -100,11 +100,11 @@ func (w *World) moveSlots(from, to int, source, destination string) error {
 	return nil
 }
 
-// movedAtOnce is the number of keys per MIGRATE while slots are moved, as in redis-cli. migrateMillis is the timeout of
-// MIGRATE.
+// keysPerMigrate is the number of keys per MIGRATE while slots are moved, as in redis-cli. migrateMillis is the timeout
+// of MIGRATE.
 const (
-	movedAtOnce   = 10
-	migrateMillis = "5000"
+	keysPerMigrate = 10
+	migrateMillis  = "5000"
 )
 
 func (w *World) migrateKeys(from, keys, to string) error {
@@ -122,7 +122,7 @@ func (w *World) migrate(from, to string, keys []string, want string) error {
 	if err != nil {
 		return err
 	}
-	return w.judge(members[0], value, want)
+	return w.checkReply(members[0], value, want)
 }
 
 func (w *World) migrateAll(from string, slot int, to string, atOnce int) error {
@@ -137,7 +137,7 @@ func (w *World) migrateAll(from string, slot int, to string, atOnce int) error {
 	if err := w.check(from, len(keys) > 0, "no keys in the slot", "keys in the slot"); err != nil {
 		return err
 	}
-	return w.empty(from, slot, to, atOnce)
+	return w.migrateSlotKeys(from, slot, to, atOnce)
 }
 
 func (w *World) migrateThird(from string, slot int, to string) error {
@@ -156,8 +156,8 @@ func (w *World) migrateThird(from string, slot int, to string) error {
 	return w.migrate(from, to, keys[:len(keys)/3], `simple "OK"`)
 }
 
-// empty migrates all keys of a slot.
-func (w *World) empty(from string, slot int, to string, atOnce int) error {
+// migrateSlotKeys migrates all keys of a slot.
+func (w *World) migrateSlotKeys(from string, slot int, to string, atOnce int) error {
 	source, err := w.node(from)
 	if err != nil {
 		return err
@@ -190,7 +190,7 @@ func (w *World) keysInSlot(m *member, slot, most int) ([]string, error) {
 }
 
 func (w *World) keysOfSizes(count, slot, smallest, largest int) error {
-	r := w.chance()
+	r := w.random()
 	tag := keyOfSlot(slot)
 	w.data.fill(count, func(i int) string { return fmt.Sprintf("{%s}%d", tag, i) })
 	for i, key := range w.data.keys() {
@@ -200,7 +200,7 @@ func (w *World) keysOfSizes(count, slot, smallest, largest int) error {
 	return w.write(&w.data)
 }
 
-func (w *World) keysLieOn(name string) error {
+func (w *World) keysAreOn(name string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
@@ -218,8 +218,8 @@ func (w *World) keysLieOn(name string) error {
 	return w.check(name, len(w.data.values) > 0, "no keys", "keys")
 }
 
-func (w *World) keysLieOnNotOn(name, other string) error {
-	if err := w.keysLieOn(name); err != nil {
+func (w *World) keysAreOnlyOn(name, other string) error {
+	if err := w.keysAreOn(name); err != nil {
 		return err
 	}
 	return w.keyCounts("node "+other, 0)
@@ -261,7 +261,7 @@ func (w *World) dumpsSurvive(from, to string) error {
 	}
 	source, key := members[0], "hello"
 	target := "{hello}restored"
-	for _, text := range encodings(w.chance()) {
+	for _, text := range encodings(w.random()) {
 		payload, err := w.dump(source, key, text)
 		if err != nil {
 			return err

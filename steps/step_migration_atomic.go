@@ -33,13 +33,13 @@ func (w *World) atomicMigrationStatements() []sentence {
 			w.atomicMoveIsRefused},
 		{`node ` + one + ` says that the atomic move (is under way|has succeeded|has failed)`, w.atomicMoveIs},
 		{`the clients saw MOVED, and neither ASK nor TRYAGAIN`, w.clientsSawOnlyMoved},
-		{`no client has waited longer than half a node timeout`, w.nobodyHasWaited},
+		{`no client has waited longer than half a node timeout`, w.noClientWaitedLong},
 	}
 }
 
 // atomicDialect has the commands of one family of servers.
 type atomicDialect struct {
-	look     []string // lists the migrations, the last one first
+	list     []string // lists the migrations, the last one first
 	slots    string   // the field of an entry that names the slots
 	states   map[string]string
 	atTarget bool // the commands go to the target, not to the source
@@ -47,10 +47,10 @@ type atomicDialect struct {
 	cancel   []string
 }
 
-// atomicDialects lists the known ones. A migration in none of the states is under way.
+// atomicDialects lists the commands of Valkey and of Redis. A migration in none of the states is under way.
 var atomicDialects = []atomicDialect{
 	{
-		look: []string{"CLUSTER", "GETSLOTMIGRATIONS"}, slots: "slot_ranges",
+		list: []string{"CLUSTER", "GETSLOTMIGRATIONS"}, slots: "slot_ranges",
 		states: map[string]string{"success": "has succeeded", "failed": "has failed", "cancelled": "has failed"},
 		begin: func(ranges []string, to *member) []string {
 			return append(append([]string{"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"}, ranges...), "NODE", to.id)
@@ -58,7 +58,7 @@ var atomicDialects = []atomicDialect{
 		cancel: []string{"CLUSTER", "CANCELSLOTMIGRATIONS"},
 	},
 	{
-		look: []string{"CLUSTER", "MIGRATION", "STATUS", "ALL"}, slots: "slots",
+		list: []string{"CLUSTER", "MIGRATION", "STATUS", "ALL"}, slots: "slots",
 		states:   map[string]string{"completed": "has succeeded", "failed": "has failed", "canceled": "has failed"},
 		atTarget: true,
 		begin: func(ranges []string, _ *member) []string {
@@ -73,11 +73,11 @@ type atomicMove struct {
 	*atomicDialect
 	from, to *member
 	slots    string // as servers format them
-	begun    bool
+	started  bool
 }
 
-// asked returns the node that gets the commands.
-func (a *atomicMove) asked() *member {
+// commandNode returns the node that gets the commands.
+func (a *atomicMove) commandNode() *member {
 	if a.atTarget {
 		return a.to
 	}
@@ -87,7 +87,7 @@ func (a *atomicMove) asked() *member {
 // atomicMissing says that a node has no atomic migration, or returns "".
 func atomicMissing(ctx context.Context, n target.Node) string {
 	for _, d := range atomicDialects {
-		if reply, err := target.Ask(ctx, n.Addr(), d.look...); err == nil && !reply.IsError() {
+		if reply, err := target.Ask(ctx, n.Addr(), d.list...); err == nil && !reply.IsError() {
 			return ""
 		}
 	}
@@ -95,24 +95,24 @@ func atomicMissing(ctx context.Context, n target.Node) string {
 		"(Valkey 9.0)"
 }
 
-// movesAnywhere checks every node of a mixed cluster in scenarios where a controller chooses the nodes of an atomic
+// requireAtomicOnAllNodes checks every node of a mixed cluster if a controller chooses the nodes of an atomic
 // migration. Scenarios that name the two nodes check only those.
-func (w *World) movesAnywhere() error {
+func (w *World) requireAtomicOnAllNodes() error {
 	if w.pool.target.Kind() != "mix" || !slices.Contains(w.scenario.Needs, atomicMoves) ||
 		!slices.Contains(w.scenario.Needs, "controller") {
 		return nil
 	}
 	for _, m := range w.cluster.members {
 		if reason := atomicMissing(w.ctx, m); reason != "" {
-			return &lacking{reports.Lack{Of: reports.LackVersion, Name: atomicSince},
+			return &lackError{reports.Lack{Of: reports.LackVersion, Name: atomicSince},
 				&unsupported{"node " + m.name + ": " + reason}}
 		}
 	}
 	return nil
 }
 
-// awaitSecret waits until all nodes that have an internal secret have the same one. Nodes of Redis 8 authenticate to
-// each other with it, and agree on it over the bus: soon after a cluster has formed, but not at once.
+// awaitSecret waits until all nodes that have an internal secret have the same one. Nodes of Redis 8 use it to
+// authenticate to each other, and agree on it over the bus shortly after the cluster has formed.
 func (w *World) awaitSecret() error {
 	if !slices.Contains(w.scenario.Needs, atomicMoves) {
 		return nil
@@ -141,9 +141,9 @@ func (w *World) planAtomicMove(slots, from, to string) ([]string, error) {
 		d := &atomicDialects[i]
 		speaks := true
 		for _, m := range members {
-			reply, err := m.ask(w.ctx, d.look...)
+			reply, err := m.ask(w.ctx, d.list...)
 			if err != nil {
-				return nil, w.silence(m, err)
+				return nil, w.noAnswer(m, err)
 			}
 			speaks = speaks && !reply.IsError()
 		}
@@ -162,12 +162,12 @@ func (w *World) beginAtomicMove(slots, from, to string) error {
 	if err != nil {
 		return err
 	}
-	asked := w.atomic.asked()
+	asked := w.atomic.commandNode()
 	reply, err := w.client("operator").do(asked, request...)
 	if err != nil {
 		return err
 	}
-	w.atomic.begun = true
+	w.atomic.started = true
 	return w.check(asked.name, !reply.IsError(), reply.String()+" in answer to "+commandText(request),
 		"an atomic migration that begins")
 }
@@ -195,8 +195,8 @@ func (w *World) atomicMoveIsRefused(slots, from, to string) error {
 	if err != nil {
 		return err
 	}
-	asked := w.atomic.asked()
-	if before.begun {
+	asked := w.atomic.commandNode()
+	if before.started {
 		w.atomic = before
 	}
 	reply, err := w.client("operator").do(asked, request...)
@@ -208,15 +208,15 @@ func (w *World) atomicMoveIsRefused(slots, from, to string) error {
 }
 
 func (w *World) cancelAtomicMove() error {
-	if !w.atomic.begun {
-		return nonsense("no atomic move has begun")
+	if !w.atomic.started {
+		return invalidStep("no atomic move has begun")
 	}
-	return w.cancelAtomicMoveAt(w.atomic.asked().name)
+	return w.cancelAtomicMoveAt(w.atomic.commandNode().name)
 }
 
 func (w *World) cancelAtomicMoveAt(name string) error {
-	if !w.atomic.begun {
-		return nonsense("no atomic move has begun")
+	if !w.atomic.started {
+		return invalidStep("no atomic move has begun")
 	}
 	asked, err := w.node(name)
 	if err != nil {
@@ -232,14 +232,14 @@ func (w *World) cancelAtomicMoveAt(name string) error {
 
 // atomicMoveIs checks the state of the last migration of the slots in a node's list.
 func (w *World) atomicMoveIs(name, want string) error {
-	if !w.atomic.begun {
-		return nonsense("no atomic move has begun")
+	if !w.atomic.started {
+		return invalidStep("no atomic move has begun")
 	}
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	reply, err := w.ask(m, w.atomic.look...)
+	reply, err := w.ask(m, w.atomic.list...)
 	if err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (w *World) atomicMoveIs(name, want string) error {
 
 // endAtomicMoves cancels unfinished migrations, so that the next scenario can use the cluster.
 func (w *World) endAtomicMoves() {
-	if !w.atomic.begun {
+	if !w.atomic.started {
 		return
 	}
 	for _, m := range []*member{w.atomic.from, w.atomic.to} {
@@ -282,9 +282,9 @@ func (w *World) clientsSawOnlyMoved() error {
 		"MOVED alone")
 }
 
-// nobodyHasWaited checks the longest command of all clients. The limit is wide, because the time includes stalls of the
-// machine.
-func (w *World) nobodyHasWaited() error {
+// noClientWaitedLong checks the longest command of all clients. The limit is wide, because the time includes stalls of
+// the machine.
+func (w *World) noClientWaitedLong() error {
 	longest := time.Duration(0)
 	for _, c := range w.traffic.clients {
 		longest = max(longest, c.longest)

@@ -18,8 +18,9 @@ func (w *World) modelStatements() []sentence {
 	}
 }
 
-// answersLikeModel sends all requests in one pipeline. An error names the seed and the data before the request.
-func (w *World) answersLikeModel(count int, kind, name string) error {
+// answersLikeModel sends random requests in one pipeline, and compares each reply with the model's. A failure names the
+// seed and the data before the request.
+func (w *World) answersLikeModel(count int, typeName, name string) error {
 	m, tag, err := w.nodeWithTag(name)
 	if err != nil {
 		return err
@@ -28,7 +29,7 @@ func (w *World) answersLikeModel(count int, kind, name string) error {
 	if _, err := w.client("first").do(m, append([]string{"DEL"}, keys...)...); err != nil {
 		return err
 	}
-	r, now := w.chance(), newModel[kind](keys)
+	r, now := w.random(), newModel[typeName](keys)
 	requests, want := make([][]string, count), make([]string, count)
 	for i := range requests {
 		requests[i], want[i] = now.next(r)
@@ -43,7 +44,7 @@ func (w *World) answersLikeModel(count int, kind, name string) error {
 			w.checks++
 			continue
 		}
-		r, before := w.chance(), newModel[kind](keys)
+		r, before := w.random(), newModel[typeName](keys)
 		for range i {
 			before.next(r)
 		}

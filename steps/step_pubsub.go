@@ -45,7 +45,7 @@ func (w *World) subscribes(kind, name, on string) error {
 		return err
 	}
 	s := &subscriber{on: m, command: subscriptions[kind], name: name, form: wire.Array}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	if err := w.connect(ctx, s); err != nil {
 		return err
@@ -53,7 +53,7 @@ func (w *World) subscribes(kind, name, on string) error {
 	if len(w.subscribers)%2 == 0 { // every other subscriber uses RESP3, if the node has it
 		value, err := s.conn.Do(ctx, "HELLO", "3")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		if !value.IsError() {
 			s.form = wire.Push
@@ -61,7 +61,7 @@ func (w *World) subscribes(kind, name, on string) error {
 	}
 	value, err := s.conn.Do(ctx, s.command, name)
 	if err != nil {
-		return w.silence(m, err)
+		return w.noAnswer(m, err)
 	}
 	confirmed := len(value.Items) == 3 && value.Items[1].Text == name
 	return w.check(on, confirmed, value.String(), "the confirmation of "+s.command+" "+name)
@@ -70,7 +70,7 @@ func (w *World) subscribes(kind, name, on string) error {
 // connect opens the subscriber's own connection, which lasts until the scenario ends.
 func (w *World) connect(ctx context.Context, s *subscriber) (err error) {
 	if s.conn, err = wire.Dial(ctx, s.on.Addr()); err != nil {
-		return w.silence(s.on, err)
+		return w.noAnswer(s.on, err)
 	}
 	s.conn.Trace(func(e wire.Exchange) { w.trace.add(s.on.name, e) })
 	w.subscribers = append(w.subscribers, s)
@@ -98,7 +98,7 @@ func (w *World) tracks(on string, requests ...[]string) error {
 		return err
 	}
 	s := &subscriber{on: m, command: "CLIENT TRACKING"}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	if err := w.connect(ctx, s); err != nil {
 		return err
@@ -106,7 +106,7 @@ func (w *World) tracks(on string, requests ...[]string) error {
 	for _, request := range append([][]string{{"HELLO", "3"}}, requests...) {
 		value, err := s.conn.Do(ctx, request...)
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		if err := w.checkAccepted(m, request, value); err != nil {
 			return err
@@ -121,8 +121,8 @@ func (w *World) cacheIsInvalid(what string) error {
 	if what != "everything" {
 		keys = wireValue{Kind: wire.Array, Items: []wireValue{{Kind: wire.Bulk, Text: strings.Trim(what, `"`)}}}
 	}
-	told := wireValue{Kind: wire.Push, Items: []wireValue{{Kind: wire.Bulk, Text: "invalidate"}, keys}}
-	return w.eachSubscriberGets(func(*subscriber) wireValue { return told })
+	expected := wireValue{Kind: wire.Push, Items: []wireValue{{Kind: wire.Bulk, Text: "invalidate"}, keys}}
+	return w.eachSubscriberGets(func(*subscriber) wireValue { return expected })
 }
 
 func (w *World) allReceive(message, channel string) error {
@@ -149,10 +149,10 @@ func (w *World) noneReceive() error {
 
 // allAreUnsubscribed waits for the message that a node sends when it no longer serves the slot of a shard channel.
 func (w *World) allAreUnsubscribed(channel string) error {
-	told := []wireValue{
+	expected := []wireValue{
 		{Kind: wire.Bulk, Text: "sunsubscribe"}, {Kind: wire.Bulk, Text: channel}, {Kind: wire.Integer, Text: "0"},
 	}
-	return w.eachSubscriberGets(func(s *subscriber) wireValue { return wireValue{Kind: s.form, Items: told} })
+	return w.eachSubscriberGets(func(s *subscriber) wireValue { return wireValue{Kind: s.form, Items: expected} })
 }
 
 // eachSubscriberGets checks the next message of each subscriber.
@@ -163,8 +163,8 @@ func (w *World) eachSubscriberGets(want func(*subscriber) wireValue) error {
 				return w.check(s.on.name, false, "nothing", want(s).String())
 			}
 		}
-		if err := w.check(s.on.name, s.got[s.seen].Equal(want(s)), cut(s.got[s.seen].String()),
-			cut(want(s).String())); err != nil {
+		if err := w.check(s.on.name, s.got[s.seen].Equal(want(s)), truncate(s.got[s.seen].String()),
+			truncate(want(s).String())); err != nil {
 			return err
 		}
 	}

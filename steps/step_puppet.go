@@ -9,37 +9,38 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// A puppet is a node that the suite simulates on the bus. Its name is X, Y or Z, which also works where a step
-// names nodes.
+// Patterns for the steps of puppets. A puppet is a simulated node on the bus. Its name is X, Y or Z, which also works
+// where a step names nodes.
 const (
-	played = `([XYZ])`
-	frames = `(ping|pong|meet|fail|publish|auth-req|auth-ack|update|mfstart|publishshard)`
-	slotsT = `slots? (\d+(?:-\d+)?)`
+	puppetName  = `([XYZ])`
+	frameName   = `(ping|pong|meet|fail|publish|auth-req|auth-ack|update|mfstart|publishshard)`
+	slotOrRange = `slots? (\d+(?:-\d+)?)`
 )
 
 func (w *World) puppetActions() []sentence {
 	return []sentence{
-		{`a puppet ` + played + ` joins`, func(name string) error { return w.joins(name, "") }},
-		{`a puppet ` + played + ` with the (greatest|least) id joins`, w.joinsWithID},
-		{`a puppet ` + played + ` joins as a replica of node ` + one, w.joins},
-		{`a puppet ` + played + ` that nobody has met`,
+		{`a puppet ` + puppetName + ` joins`, func(name string) error { return w.joins(name, "") }},
+		{`a puppet ` + puppetName + ` with the (greatest|least) id joins`, w.joinsWithID},
+		{`a puppet ` + puppetName + ` joins as a replica of node ` + one, w.joins},
+		{`a puppet ` + puppetName + ` that nobody has met`,
 			func(name string) error { return w.newPuppet(name, bus.NewID()) }},
-		{`puppet ` + played + ` meets node ` + one, w.puppetMeets},
-		{`puppet ` + played + ` claims ` + slotsT + ` with config epoch (\d+)`, w.puppetClaims},
-		{`puppet ` + played + ` claims ` + slotsT + ` with the config epoch of node ` + one, w.puppetClaimsAtEpochOf},
-		{`puppet ` + played + ` claims no slots any more`, w.puppetClaimsNothing},
-		{`puppet ` + played + ` becomes a replica of puppet ` + played, w.puppetFollows},
-		{`puppet ` + played + ` becomes a replica of node ` + one, w.puppetFollowsNode},
-		{`puppet ` + played + ` says something that nobody understands, and then that its host name is "([^"]*)"`,
+		{`puppet ` + puppetName + ` meets node ` + one, w.puppetMeets},
+		{`puppet ` + puppetName + ` claims ` + slotOrRange + ` with config epoch (\d+)`, w.puppetClaims},
+		{`puppet ` + puppetName + ` claims ` + slotOrRange + ` with the config epoch of node ` + one,
+			w.puppetClaimsAtEpochOf},
+		{`puppet ` + puppetName + ` claims no slots any more`, w.puppetClaimsNothing},
+		{`puppet ` + puppetName + ` becomes a replica of puppet ` + puppetName, w.puppetFollows},
+		{`puppet ` + puppetName + ` becomes a replica of node ` + one, w.puppetFollowsNode},
+		{`puppet ` + puppetName + ` says something that nobody understands, and then that its host name is "([^"]*)"`,
 			w.puppetExtends},
-		{`puppet ` + played + ` sends ` + who + ` a (ping|fail frame about node ` + one + `)`, w.puppetSends},
-		{`puppet ` + played + ` sends ` + who + ` an update: node ` + one + ` owns ` + slotsT +
+		{`puppet ` + puppetName + ` sends ` + who + ` a (ping|fail frame about node ` + one + `)`, w.puppetSends},
+		{`puppet ` + puppetName + ` sends ` + who + ` an update: node ` + one + ` owns ` + slotOrRange +
 			` with config epoch (\d+)`, w.puppetUpdates},
-		{`puppet ` + played + ` publishes "([^"]*)" on channel "([^"]*)" to ` + who, w.puppetPublishes},
-		{`every node forgets puppet ` + played, w.everyNodeForgets},
-		{`puppet ` + played + ` answers nothing any more`, w.puppetFallsSilent},
-		{`puppet ` + played + ` answers again`, w.puppetAnswersAgain},
-		{`puppet ` + played + ` moves to another port`, w.puppetMovesPort},
+		{`puppet ` + puppetName + ` publishes "([^"]*)" on channel "([^"]*)" to ` + who, w.puppetPublishes},
+		{`every node forgets puppet ` + puppetName, w.everyNodeForgets},
+		{`puppet ` + puppetName + ` answers nothing any more`, w.puppetFallsSilent},
+		{`puppet ` + puppetName + ` answers again`, w.puppetAnswersAgain},
+		{`puppet ` + puppetName + ` moves to another port`, w.puppetMovesPort},
 	}
 }
 
@@ -50,7 +51,7 @@ func (w *World) puppet(name string) (*puppet.Puppet, error) {
 	if p := w.bus.puppets[name]; p != nil {
 		return p, nil
 	}
-	return nil, nonsense("there is no puppet %s", name)
+	return nil, invalidStep("there is no puppet %s", name)
 }
 
 // twoPuppets returns both puppets of a step.
@@ -62,8 +63,8 @@ func (w *World) twoPuppets(name, other string) (p, q *puppet.Puppet, err error) 
 }
 
 // puppetAndNode returns the puppet and the node of a step.
-func (w *World) puppetAndNode(played, node string) (*puppet.Puppet, *member, error) {
-	p, err := w.puppet(played)
+func (w *World) puppetAndNode(name, node string) (*puppet.Puppet, *member, error) {
+	p, err := w.puppet(name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -74,7 +75,7 @@ func (w *World) puppetAndNode(played, node string) (*puppet.Puppet, *member, err
 // newPuppet makes a puppet that is a primary without slots and unknown to all nodes.
 func (w *World) newPuppet(name, id string) error {
 	if w.cluster == nil {
-		return nonsense("there is no cluster; begin with a Given that asks for one")
+		return invalidStep("there is no cluster; create one with a Given step")
 	}
 	dials, serves := secure.In(w.ctx).Peer()
 	p, err := puppet.NewSecured(id, dials, serves)
@@ -116,7 +117,7 @@ func (w *World) joinsAs(name, id, primary string) error {
 		}
 	}
 	for _, m := range w.cluster.running() {
-		if err := w.toBus(p, m, bus.Meet, nil); err != nil {
+		if err := w.sendFrame(p, m, bus.Meet, nil); err != nil {
 			return err
 		}
 	}
@@ -157,17 +158,17 @@ func (w *World) follows(p *puppet.Puppet, primary string) error {
 	return nil
 }
 
-// toBus sends a frame from a puppet to a node.
-func (w *World) toBus(p *puppet.Puppet, m *member, t bus.Type, change func(*bus.Frame)) error {
-	ctx, cancel := w.limited()
+// sendFrame sends a frame from a puppet to a node.
+func (w *World) sendFrame(p *puppet.Puppet, m *member, t bus.Type, change func(*bus.Frame)) error {
+	ctx, cancel := w.commandContext()
 	defer cancel()
-	return w.silence(m, p.Send(ctx, puppet.Peer{ID: m.id, BusAddr: m.busAddr()}, t, change))
+	return w.noAnswer(m, p.Send(ctx, puppet.Peer{ID: m.id, BusAddr: m.busAddr()}, t, change))
 }
 
-// tellsAll pings every running node, so that all learn the puppet's state at once.
-func (w *World) tellsAll(p *puppet.Puppet) error {
+// pingAll pings every running node, so that all learn the puppet's state at once.
+func (w *World) pingAll(p *puppet.Puppet) error {
 	for _, m := range w.cluster.running() {
-		if err := w.toBus(p, m, bus.Ping, nil); err != nil {
+		if err := w.sendFrame(p, m, bus.Ping, nil); err != nil {
 			return err
 		}
 	}
@@ -179,7 +180,7 @@ func (w *World) puppetMeets(name, at string) error {
 	if err != nil {
 		return err
 	}
-	return w.toBus(p, m, bus.Meet, nil)
+	return w.sendFrame(p, m, bus.Meet, nil)
 }
 
 // slotRange parses "5" or "5-10".
@@ -197,7 +198,7 @@ func (w *World) puppetClaims(name, slots string, epoch int) error {
 		return err
 	}
 	p.Claim([]wire.SlotRange{slotRange(slots)}, uint64(epoch))
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
 func (w *World) puppetClaimsAtEpochOf(name, slots, of string) error {
@@ -219,7 +220,7 @@ func (w *World) puppetClaimsNothing(name string) error {
 		return err
 	}
 	p.Claim(nil, p.Says().ConfigEpoch)
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
 // puppetFollows makes a puppet a replica of another, which may itself be a replica.
@@ -230,7 +231,7 @@ func (w *World) puppetFollows(name, primary string) error {
 	}
 	says := other.Says()
 	p.Follow(other.ID(), says.Slots, says.ConfigEpoch)
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
 // puppetFollowsNode makes a puppet a replica of a node, which may itself be a replica of the puppet.
@@ -242,18 +243,17 @@ func (w *World) puppetFollowsNode(name, primary string) error {
 	if err != nil {
 		return err
 	}
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
-// everyNodeForgets sends CLUSTER FORGET to all nodes. Together, because gossip would bring the puppet back to the
-// first.
+// everyNodeForgets sends CLUSTER FORGET to all nodes in one step, because gossip would bring the puppet back otherwise.
 func (w *World) everyNodeForgets(name string) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
 	}
 	return w.each("every node",
-		func(m *member) error { return w.silence(m, m.demand(w.ctx, "CLUSTER", "FORGET", p.ID())) })
+		func(m *member) error { return w.noAnswer(m, m.expectOK(w.ctx, "CLUSTER", "FORGET", p.ID())) })
 }
 
 // puppetExtends adds two extensions to all frames of the puppet: one of an unknown type, and a host name.
@@ -268,7 +268,7 @@ func (w *World) puppetExtends(name, hostname string) error {
 		f.Extensions = 2
 		f.Payload = append(bus.Extension(unknown, "whatever"), bus.Extension(isHostname, hostname)...)
 	})
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
 func (w *World) puppetPublishes(name, message, channel, to string) error {
@@ -276,12 +276,12 @@ func (w *World) puppetPublishes(name, message, channel, to string) error {
 	if err != nil {
 		return err
 	}
-	text, err := w.resolve(message) // as the step that checks what subscribers receive
+	text, err := w.resolve(message) // like the step that checks what subscribers receive
 	if err != nil {
 		return err
 	}
 	return w.each(to, func(m *member) error {
-		return w.toBus(p, m, bus.Publish, func(f *bus.Frame) { f.Channel, f.Payload = channel, []byte(text) })
+		return w.sendFrame(p, m, bus.Publish, func(f *bus.Frame) { f.Channel, f.Payload = channel, []byte(text) })
 	})
 }
 
@@ -291,14 +291,14 @@ func (w *World) puppetSends(name, to, what, about string) error {
 		return err
 	}
 	if what == "ping" {
-		return w.each(to, func(m *member) error { return w.toBus(p, m, bus.Ping, nil) })
+		return w.each(to, func(m *member) error { return w.sendFrame(p, m, bus.Ping, nil) })
 	}
 	failing, err := w.idOnBus(about)
 	if err != nil {
 		return err
 	}
 	return w.each(to, func(m *member) error {
-		return w.toBus(p, m, bus.Fail, func(f *bus.Frame) { f.About = failing })
+		return w.sendFrame(p, m, bus.Fail, func(f *bus.Frame) { f.About = failing })
 	})
 }
 
@@ -324,7 +324,7 @@ func (w *World) puppetUpdates(name, to, about, slots string, epoch int) error {
 		return err
 	}
 	return w.each(to, func(m *member) error {
-		return w.toBus(p, m, bus.Update, func(f *bus.Frame) {
+		return w.sendFrame(p, m, bus.Update, func(f *bus.Frame) {
 			f.About, f.Claim = id, bus.Claim{ConfigEpoch: uint64(epoch), Slots: []wire.SlotRange{slotRange(slots)}}
 		})
 	})

@@ -6,22 +6,24 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// Gossip of puppets about other nodes, true or false.
+// Steps in which puppets gossip about other nodes, truthfully or not.
 
 func (w *World) puppetGossipActions() []sentence {
 	return []sentence{
-		{`puppet ` + played + ` says that (?:node|puppet) ` + one + ` (is well|may be failing|has failed)`,
-			w.puppetSays},
-		{`puppet ` + played + ` says that puppet ` + played + ` is at the address of puppet ` + played, w.puppetMoves},
-		{`puppet ` + played + ` says that puppet ` + played + ` is at ([\d.]+)`, w.puppetMovesTo},
-		{`puppet ` + played + ` says that puppet ` + played + ` has answered a minute from now`, w.puppetDatesAhead},
-		{`puppet ` + played + ` says that puppet ` + played + ` has no address`, w.puppetHidesAddress},
-		{`puppet ` + played + ` says nothing more of (?:node|puppet) ` + one, w.puppetForgets},
+		{`puppet ` + puppetName + ` says that (?:node|puppet) ` + one + ` (is well|may be failing|has failed)`,
+			w.puppetGossips},
+		{`puppet ` + puppetName + ` says that puppet ` + puppetName + ` is at the address of puppet ` + puppetName,
+			w.puppetGossipsPort},
+		{`puppet ` + puppetName + ` says that puppet ` + puppetName + ` is at ([\d.]+)`, w.puppetGossipsIP},
+		{`puppet ` + puppetName + ` says that puppet ` + puppetName + ` has answered a minute from now`,
+			w.puppetGossipsFutureTime},
+		{`puppet ` + puppetName + ` says that puppet ` + puppetName + ` has no address`, w.puppetGossipsNoAddr},
+		{`puppet ` + puppetName + ` says nothing more of (?:node|puppet) ` + one, w.puppetStopsGossip},
 	}
 }
 
-// puppetSays sends gossip about a node to all nodes.
-func (w *World) puppetSays(name, about, what string) error {
+// puppetGossips sends gossip about a node to all nodes.
+func (w *World) puppetGossips(name, about, what string) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
@@ -37,12 +39,12 @@ func (w *World) puppetSays(name, about, what string) error {
 		g.Flags |= bus.FlagFail
 	}
 	p.Tell(g)
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
-// puppetMoves sends gossip that a puppet listens at the port of another.
-func (w *World) puppetMoves(name, about, at string) error {
-	return w.puppetLies(name, about, func(g *bus.Gossip) error {
+// puppetGossipsPort sends gossip that a puppet listens at the port of another.
+func (w *World) puppetGossipsPort(name, about, at string) error {
+	return w.sendFalseGossip(name, about, func(g *bus.Gossip) error {
 		other, err := w.puppet(at)
 		if err == nil {
 			g.Port, g.BusPort = uint16(other.Port()), uint16(other.Port())
@@ -51,33 +53,32 @@ func (w *World) puppetMoves(name, about, at string) error {
 	})
 }
 
-// puppetMovesTo sends gossip that a puppet has a new IP address and its old ports.
-func (w *World) puppetMovesTo(name, about, ip string) error {
-	return w.puppetLies(name, about, func(g *bus.Gossip) error {
+// puppetGossipsIP sends gossip that a puppet has a new IP address and its old ports.
+func (w *World) puppetGossipsIP(name, about, ip string) error {
+	return w.sendFalseGossip(name, about, func(g *bus.Gossip) error {
 		g.IP = ip
 		return nil
 	})
 }
 
-// puppetDatesAhead sends gossip with a time a minute in the future.
-func (w *World) puppetDatesAhead(name, about string) error {
-	return w.puppetLies(name, about, func(g *bus.Gossip) error {
+// puppetGossipsFutureTime sends gossip with a time a minute in the future.
+func (w *World) puppetGossipsFutureTime(name, about string) error {
+	return w.sendFalseGossip(name, about, func(g *bus.Gossip) error {
 		g.PongReceived += 60
 		return nil
 	})
 }
 
-// puppetHidesAddress sends gossip with the flag NOADDR: the puppet does not know where the other one is. The address in
-// such gossip means nothing.
-func (w *World) puppetHidesAddress(name, about string) error {
-	return w.puppetLies(name, about, func(g *bus.Gossip) error {
+// puppetGossipsNoAddr sends gossip with the flag NOADDR, whose address nodes must ignore.
+func (w *World) puppetGossipsNoAddr(name, about string) error {
+	return w.sendFalseGossip(name, about, func(g *bus.Gossip) error {
 		g.IP, g.Flags = "127.0.0.2", g.Flags|bus.FlagNoAddr
 		return nil
 	})
 }
 
-// puppetLies sends wrong gossip about another puppet to all nodes.
-func (w *World) puppetLies(name, about string, change func(*bus.Gossip) error) error {
+// sendFalseGossip sends wrong gossip about another puppet to all nodes.
+func (w *World) sendFalseGossip(name, about string, change func(*bus.Gossip) error) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
@@ -90,7 +91,7 @@ func (w *World) puppetLies(name, about string, change func(*bus.Gossip) error) e
 		return err
 	}
 	p.Tell(g)
-	return w.tellsAll(p)
+	return w.pingAll(p)
 }
 
 // gossipAbout returns correct gossip about a node or puppet: its address, and no suspicion.
@@ -113,7 +114,7 @@ func (w *World) gossipAbout(name string) (bus.Gossip, error) {
 	return g, nil
 }
 
-func (w *World) puppetForgets(name, about string) error {
+func (w *World) puppetStopsGossip(name, about string) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err

@@ -8,31 +8,33 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// Steps about what headers and extensions say: roles, shards, offsets and flags. The actions wait until the nodes have
-// read the puppet's frame, so that frames of different puppets have an order.
+// Steps about the fields of headers and extensions: roles, shards, offsets and flags. The actions wait until the nodes
+// have read the puppet's frame, so that frames of different puppets arrive in order.
 
 func (w *World) puppetHeaderActions() []sentence {
 	return []sentence{
-		{`puppet ` + played + ` becomes a primary without slots`, w.puppetLeavesPrimary},
-		{`puppet ` + played + ` is replaced by puppet ` + played + ` with config epoch (\d+), and says so first`,
+		{`puppet ` + puppetName + ` becomes a primary without slots`, w.puppetLeavesPrimary},
+		{`puppet ` + puppetName + ` is replaced by puppet ` + puppetName +
+			` with config epoch (\d+), and says so first`,
 			w.puppetIsReplaced},
-		{`a ping that puppet ` + played + ` sent as a replica of puppet ` + played + ` arrives late at node ` + one,
+		{`a ping that puppet ` + puppetName + ` sent as a replica of puppet ` + puppetName +
+			` arrives late at node ` + one,
 			w.pingArrivesLate},
-		{`puppet ` + played + ` announces a new shard id`, w.puppetNamesShard},
-		{`puppet ` + played + ` says that its primary has failed, and that its own offset is (\d+)`,
-			w.puppetTellsFinalOffset},
-		{`puppet ` + played + ` says that it holds back writes at offset (\d+)`, w.puppetHoldsBackWrites},
-		{`puppet ` + played + ` says that its host name is "([^"]*)", and adds an extension without data`,
-			w.puppetExtendsByNothing},
-		{`puppet ` + played + ` tells node ` + one + ` to forget puppet ` + played + ` for (\d+) seconds`,
-			w.puppetTellsToForget},
+		{`puppet ` + puppetName + ` announces a new shard id`, w.puppetNamesShard},
+		{`puppet ` + puppetName + ` says that its primary has failed, and that its own offset is (\d+)`,
+			w.puppetSendsFinalOffset},
+		{`puppet ` + puppetName + ` says that it holds back writes at offset (\d+)`, w.puppetPausesWrites},
+		{`puppet ` + puppetName + ` says that its host name is "([^"]*)", and adds an extension without data`,
+			w.puppetAddsEmptyExtension},
+		{`puppet ` + puppetName + ` tells node ` + one + ` to forget puppet ` + puppetName + ` for (\d+) seconds`,
+			w.puppetSendsForget},
 	}
 }
 
 func (w *World) puppetHeaderStatements() []sentence {
 	return []sentence{
 		{`the PONG has the offset (\d+)`, w.pongHasOffset},
-		{`the PONG has no gossip about the node that node ` + one + ` has no address of`, w.pongOmitsLost},
+		{`the PONG has no gossip about the node that node ` + one + ` has no address of`, w.pongOmitsNoAddr},
 	}
 }
 
@@ -42,10 +44,10 @@ func (w *World) pingsAndWaits(p *puppet.Puppet, m *member, change func(*bus.Fram
 		return p.Log.Count(func(s *bus.Seen) bool { return s.From == m.id && s.Frame.Type == bus.Pong })
 	}
 	before := pongs()
-	if err := w.toBus(p, m, bus.Ping, change); err != nil {
+	if err := w.sendFrame(p, m, bus.Ping, change); err != nil {
 		return err
 	}
-	return w.soon(joinTimeouts*w.nodeTimeout, func() error {
+	return w.pollQuickly(joinTimeouts*w.nodeTimeout, func() error {
 		if pongs() == before {
 			return &failure{Node: m.name, Want: []string{"a pong to the PING of the puppet"}, Got: "none"}
 		}
@@ -74,7 +76,7 @@ func (w *World) puppetLeavesPrimary(name string) error {
 	})
 }
 
-// puppetIsReplaced plays a failover of which the nodes learn from the old primary. The successor only answers pings.
+// puppetIsReplaced simulates a failover that the nodes learn of from the old primary. The successor only answers pings.
 func (w *World) puppetIsReplaced(name, by string, epoch int) error {
 	old, successor, err := w.twoPuppets(name, by)
 	if err != nil {
@@ -112,15 +114,15 @@ func (w *World) puppetNamesShard(name string) error {
 	return w.announces(name, func(f *bus.Frame) { f.Extend(bus.ExtensionShardID, []byte(bus.NewID())) })
 }
 
-func (w *World) puppetTellsFinalOffset(name string, offset int) error {
+func (w *World) puppetSendsFinalOffset(name string, offset int) error {
 	return w.announces(name, func(f *bus.Frame) { f.Offset, f.Flags = uint64(offset), f.Flags|bus.FlagPrimaryFailed })
 }
 
-func (w *World) puppetHoldsBackWrites(name string, offset int) error {
+func (w *World) puppetPausesWrites(name string, offset int) error {
 	return w.announces(name, func(f *bus.Frame) { f.Offset, f.Message = uint64(offset), f.Message|bus.MessagePaused })
 }
 
-func (w *World) puppetExtendsByNothing(name, hostname string) error {
+func (w *World) puppetAddsEmptyExtension(name, hostname string) error {
 	const unknown = 999
 	return w.announces(name, func(f *bus.Frame) {
 		f.Extend(bus.ExtensionHostname, []byte(hostname+"\x00"))
@@ -128,7 +130,7 @@ func (w *World) puppetExtendsByNothing(name, hostname string) error {
 	})
 }
 
-func (w *World) puppetTellsToForget(name, at, forgotten string, seconds int) error {
+func (w *World) puppetSendsForget(name, at, forgotten string, seconds int) error {
 	p, m, err := w.puppetAndNode(name, at)
 	if err != nil {
 		return err
@@ -142,21 +144,21 @@ func (w *World) puppetTellsToForget(name, at, forgotten string, seconds int) err
 
 func (w *World) pongHasOffset(offset int) error {
 	if w.bus.pong == nil {
-		return nonsense("there is no PONG")
+		return invalidStep("there is no PONG")
 	}
 	return w.checkEqual("", fmt.Sprint("offset ", w.bus.pong.Offset), fmt.Sprint("offset ", offset))
 }
 
-func (w *World) pongOmitsLost(name string) error {
+func (w *World) pongOmitsNoAddr(name string) error {
 	if w.bus.pong == nil {
-		return nonsense("there is no PONG")
+		return invalidStep("there is no PONG")
 	}
 	return w.eachView("node "+name, func(v *view) error {
 		for _, l := range v.lines {
 			if l.HasFlag("noaddr") {
-				told := slices.ContainsFunc(w.bus.pong.Gossip, func(g bus.Gossip) bool { return g.ID == l.ID })
+				sent := slices.ContainsFunc(w.bus.pong.Gossip, func(g bus.Gossip) bool { return g.ID == l.ID })
 				about := "gossip about node " + w.cluster.nameOf(l.ID)
-				return w.check(name, !told, about, "no "+about)
+				return w.check(name, !sent, about, "no "+about)
 			}
 		}
 		return w.check(name, false, "none", "a node with the flag noaddr")

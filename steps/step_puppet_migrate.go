@@ -7,9 +7,9 @@ import (
 	"github.com/clusterspec/clusterspec/compose/puppet"
 )
 
-// Steps in which a puppet is the target of MIGRATE. Each action adds to its answers, which it gives in this order.
+// Steps in which a puppet is the target of MIGRATE. Each action queues one of its replies.
 
-const answersRestore = `puppet ` + played + ` answers a RESTORE with "([^"]*)"`
+const answersRestore = `puppet ` + puppetName + ` answers a RESTORE with "([^"]*)"`
 
 func (w *World) puppetMigrateActions() []sentence {
 	return []sentence{
@@ -24,18 +24,19 @@ func (w *World) puppetMigrateActions() []sentence {
 		{answersRestore + `, and later sends "([^"]*)"`, func(name, line, extra string) error {
 			return w.restores(name, 1, puppet.Restore{Reply: line, Extra: extra})
 		}},
-		{`puppet ` + played + ` takes (\d+) ms for each of (\d+) RESTOREs`, func(name string, millis, count int) error {
-			after := time.Duration(millis) * time.Millisecond
-			return w.restores(name, count, puppet.Restore{Reply: "+OK", After: after})
-		}},
-		{`puppet ` + played + ` closes the connection at a RESTORE`,
+		{`puppet ` + puppetName + ` takes (\d+) ms for each of (\d+) RESTOREs`,
+			func(name string, millis, count int) error {
+				after := time.Duration(millis) * time.Millisecond
+				return w.restores(name, count, puppet.Restore{Reply: "+OK", After: after})
+			}},
+		{`puppet ` + puppetName + ` closes the connection at a RESTORE`,
 			func(name string) error { return w.restores(name, 1, puppet.Restore{}) }},
 	}
 }
 
 func (w *World) puppetMigrateStatements() []sentence {
 	return []sentence{
-		{`puppet ` + played + ` has (received|finished) (\d+) RESTOREs?`, w.hasRestored},
+		{`puppet ` + puppetName + ` has (received|finished) (\d+) RESTOREs?`, w.hasRestored},
 	}
 }
 

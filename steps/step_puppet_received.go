@@ -9,24 +9,27 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// What nodes have sent to puppets, and know of them.
+// Steps that check what nodes have sent to puppets, and how they list them.
 
 func (w *World) puppetStatements() []sentence {
 	return []sentence{
-		{who + ` (?:has|have) sent puppet ` + played + ` (an?|no) ` + frames + `(?: frame)?(?: about node ` + one +
+		{who + ` (?:has|have) sent puppet ` + puppetName + ` (an?|no) ` + frameName +
+			`(?: frame)?(?: about node ` + one +
 			`)?`, w.hasSentPuppet},
-		{who + ` (?:has|have) sent puppet ` + played + ` an update: node ` + one + ` owns ` + slotsT +
-			` with config epoch (\d+)`, w.hasCorrected},
-		{who + ` looks? for puppet ` + played + ` at ([\d.]+)`, w.looksForPuppet},
-		{`puppet ` + played + ` has no links`, w.puppetHasNoLinks},
-		{who + ` (?:has|have) told puppet ` + played + ` to forget puppet ` + played + ` for (\d+) to (\d+) seconds`,
-			w.hasToldToForget},
-		{who + ` knows? puppet ` + played + ` by the host name "([^"]*)"`, w.knowsHostname},
-		{who + ` (?:has|have) told puppet ` + played + ` that node ` + one + ` (may be failing|has failed)`, w.hasTold},
-		{who + ` (?:has|have) told puppet ` + played + ` with every ping and pong since that node ` + one +
-			` (may be failing|has failed)`, w.goesOnTelling},
-		{`node ` + one + ` has told puppet ` + played + ` its offset unasked, as a replica`, w.hasToldOffset},
-		{`no running node leaves puppet ` + played + ` without a ping for (half a|a whole) node timeout`,
+		{who + ` (?:has|have) sent puppet ` + puppetName + ` an update: node ` + one + ` owns ` + slotOrRange +
+			` with config epoch (\d+)`, w.hasSentUpdate},
+		{who + ` looks? for puppet ` + puppetName + ` at ([\d.]+)`, w.looksForPuppet},
+		{`puppet ` + puppetName + ` has no links`, w.puppetHasNoLinks},
+		{who + ` (?:has|have) told puppet ` + puppetName + ` to forget puppet ` + puppetName +
+			` for (\d+) to (\d+) seconds`,
+			w.hasSentForget},
+		{who + ` knows? puppet ` + puppetName + ` by the host name "([^"]*)"`, w.knowsHostname},
+		{who + ` (?:has|have) told puppet ` + puppetName + ` that node ` + one + ` (may be failing|has failed)`,
+			w.hasGossiped},
+		{who + ` (?:has|have) told puppet ` + puppetName + ` with every ping and pong since that node ` + one +
+			` (may be failing|has failed)`, w.keepsGossiping},
+		{`node ` + one + ` has told puppet ` + puppetName + ` its offset unasked, as a replica`, w.hasSentOffset},
+		{`no running node leaves puppet ` + puppetName + ` without a ping for (half a|a whole) node timeout`,
 			w.pingsInTime},
 		{who + ` gives? (?:node|puppet) ` + one + ` (config epoch (\d+)|a config epoch of its own)`, w.givesEpoch},
 	}
@@ -47,21 +50,21 @@ func (w *World) puppetHasNoLinks(name string) error {
 	return w.checkEqual("", fmt.Sprintf("%d links", p.Links()), "0 links")
 }
 
-func (w *World) hasToldToForget(subject, name, forgotten string, least, most int) error {
+func (w *World) hasSentForget(subject, name, forgotten string, least, most int) error {
 	p, other, err := w.twoPuppets(name, forgotten)
 	if err != nil {
 		return err
 	}
 	return w.each(subject, func(m *member) error {
 		got := "nothing about puppet " + forgotten
-		told := p.Log.Count(func(s *bus.Seen) bool {
+		sent := p.Log.Count(func(s *bus.Seen) bool {
 			seconds, mentioned := s.Frame.ForgottenFor(other.ID())
 			if mentioned && s.From == m.id {
 				got = fmt.Sprintf("forget it for %d seconds", seconds)
 			}
 			return mentioned && s.From == m.id && seconds >= uint64(least) && seconds <= uint64(most)
 		})
-		return w.check(m.name, told > 0, got, fmt.Sprintf("forget it for %d to %d seconds", least, most))
+		return w.check(m.name, sent > 0, got, fmt.Sprintf("forget it for %d to %d seconds", least, most))
 	})
 }
 
@@ -72,13 +75,13 @@ func (w *World) knowsHostname(subject, name, hostname string) error {
 	})
 }
 
-func (w *World) hasSentPuppet(subject, name, article, kind, about string) error {
+func (w *World) hasSentPuppet(subject, name, article, typeName, about string) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
 	}
-	wanted, _ := bus.TypeOf(kind)
-	what := kind + " frame"
+	wanted, _ := bus.TypeOf(typeName)
+	what := typeName + " frame"
 	id := ""
 	if about != "" {
 		if id, err = w.idOnBus(about); err != nil {
@@ -99,8 +102,8 @@ func (w *World) hasSentPuppet(subject, name, article, kind, about string) error 
 	})
 }
 
-// hasCorrected checks the last update about a node, with its epoch and slots.
-func (w *World) hasCorrected(subject, name, about, slots string, epoch int) error {
+// hasSentUpdate checks the last update about a node, with its epoch and slots.
+func (w *World) hasSentUpdate(subject, name, about, slots string, epoch int) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
@@ -123,8 +126,8 @@ func (w *World) hasCorrected(subject, name, about, slots string, epoch int) erro
 	})
 }
 
-// saying returns a function that recognizes gossip with this state of a node.
-func (w *World) saying(about, what string) (func(bus.Gossip) bool, error) {
+// gossipMatcher returns a function that recognizes gossip with this state of a node.
+func (w *World) gossipMatcher(about, what string) (func(bus.Gossip) bool, error) {
 	failing, err := w.idOnBus(about)
 	if err != nil {
 		return nil, err
@@ -136,49 +139,51 @@ func (w *World) saying(about, what string) (func(bus.Gossip) bool, error) {
 	return func(g bus.Gossip) bool { return g.ID == failing && g.Flags&flag != 0 }, nil
 }
 
-func (w *World) hasTold(subject, name, about, what string) error {
+func (w *World) hasGossiped(subject, name, about, what string) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
 	}
-	said, err := w.saying(about, what)
+	matches, err := w.gossipMatcher(about, what)
 	if err != nil {
 		return err
 	}
 	return w.each(subject, func(m *member) error {
-		n := p.Log.Count(func(s *bus.Seen) bool { return s.From == m.id && slices.ContainsFunc(s.Frame.Gossip, said) })
+		n := p.Log.Count(func(s *bus.Seen) bool {
+			return s.From == m.id && slices.ContainsFunc(s.Frame.Gossip, matches)
+		})
 		return w.check(m.name, n > 0, "no such gossip", "gossip that node "+about+" "+what)
 	})
 }
 
-// goesOnTelling checks that all pings and pongs since the first such gossip repeat it.
-func (w *World) goesOnTelling(subject, name, about, what string) error {
+// keepsGossiping checks that all pings and pongs since the first such gossip repeat it.
+func (w *World) keepsGossiping(subject, name, about, what string) error {
 	p, err := w.puppet(name)
 	if err != nil {
 		return err
 	}
-	said, err := w.saying(about, what)
+	matches, err := w.gossipMatcher(about, what)
 	if err != nil {
 		return err
 	}
 	return w.each(subject, func(m *member) error {
-		told, silent := 0, 0
+		sent, silent := 0, 0
 		for _, s := range p.Log.All() {
 			switch {
 			case s.From != m.id || s.Frame.Type != bus.Ping && s.Frame.Type != bus.Pong:
-			case slices.ContainsFunc(s.Frame.Gossip, said):
-				told++
-			case told > 0:
+			case slices.ContainsFunc(s.Frame.Gossip, matches):
+				sent++
+			case sent > 0:
 				silent++
 			}
 		}
-		return w.check(m.name, told > 0 && silent == 0, fmt.Sprintf("%d that say so, and %d that do not", told, silent),
+		return w.check(m.name, sent > 0 && silent == 0, fmt.Sprintf("%d that say so, and %d that do not", sent, silent),
 			"all pings and pongs say that node "+about+" "+what)
 	})
 }
 
-// hasToldOffset checks that a replica has sent more pongs than the puppet has sent pings and meets.
-func (w *World) hasToldOffset(of, name string) error {
+// hasSentOffset checks that a replica has sent more pongs than the puppet has sent pings and meets.
+func (w *World) hasSentOffset(of, name string) error {
 	p, m, err := w.puppetAndNode(name, of)
 	if err != nil {
 		return err
@@ -186,10 +191,10 @@ func (w *World) hasToldOffset(of, name string) error {
 	asked := p.Sent.Count(func(s *bus.Seen) bool {
 		return s.To == m.id && (s.Frame.Type == bus.Ping || s.Frame.Type == bus.Meet)
 	})
-	told := p.Log.Count(func(s *bus.Seen) bool {
+	sent := p.Log.Count(func(s *bus.Seen) bool {
 		return s.From == m.id && s.Frame.Type == bus.Pong && s.Frame.Flags&bus.FlagReplica != 0
 	})
-	return w.check(of, told > asked, fmt.Sprintf("%d pongs to %d questions", told, asked), "a pong to no question")
+	return w.check(of, sent > asked, fmt.Sprintf("%d pongs to %d questions", sent, asked), "a pong to no question")
 }
 
 // pingsInTime checks the longest time between two pings of each node, and since the last.

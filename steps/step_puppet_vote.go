@@ -10,27 +10,28 @@ import (
 
 func (w *World) puppetVoteActions() []sentence {
 	return []sentence{
-		{`puppet ` + played + ` asks node ` + one +
-			` for its vote in (the next|the same|an old) epoch( although its primary is up)?`, w.puppetAsks},
-		{`puppet ` + played + ` asks node ` + one + ` to hand over`, w.puppetWantsHandover},
-		{`puppet ` + played + ` votes for (nobody|everybody)( in the epoch before)?`, w.puppetVotes},
-		{`puppet ` + played + ` answers the last request for its vote`, w.puppetVotesLate},
+		{`puppet ` + puppetName + ` asks node ` + one +
+			` for its vote in (the next|the same|an old) epoch( although its primary is up)?`, w.puppetRequestsVote},
+		{`puppet ` + puppetName + ` asks node ` + one + ` to hand over`, w.puppetSendsMFStart},
+		{`puppet ` + puppetName + ` votes for (nobody|everybody)( in the epoch before)?`, w.puppetVotes},
+		{`puppet ` + puppetName + ` answers the last request for its vote`, w.puppetVotesLate},
 	}
 }
 
 func (w *World) puppetVoteStatements() []sentence {
 	return []sentence{
-		{`node ` + one + ` has asked puppet ` + played + ` for its vote about ` + slotsT + ` with config epoch (\d+)`,
-			w.hasAskedAbout},
-		{`node ` + one + ` has given puppet ` + played + ` (\d+) votes?`, w.hasVoted},
-		{`node ` + one + ` has given puppet ` + played + ` its vote or has ended`, w.hasVotedOrEnded},
-		{`node ` + one + ` has given puppets ` + played + ` and ` + played + ` 1 vote at most`, w.hasVotedOnce},
-		{`node ` + one + ` has asked puppet ` + played + ` for its vote without the flag that forces it`,
-			w.hasAskedPlainly},
+		{`node ` + one + ` has asked puppet ` + puppetName + ` for its vote about ` + slotOrRange +
+			` with config epoch (\d+)`,
+			w.hasRequestedVote},
+		{`node ` + one + ` has given puppet ` + puppetName + ` (\d+) votes?`, w.hasVoted},
+		{`node ` + one + ` has given puppet ` + puppetName + ` its vote or has ended`, w.hasVotedOrEnded},
+		{`node ` + one + ` has given puppets ` + puppetName + ` and ` + puppetName + ` 1 vote at most`, w.hasVotedOnce},
+		{`node ` + one + ` has asked puppet ` + puppetName + ` for its vote without the flag that forces it`,
+			w.askedWithoutForceAck},
 	}
 }
 
-func (w *World) puppetAsks(name, of, which, force string) error {
+func (w *World) puppetRequestsVote(name, of, which, force string) error {
 	p, m, err := w.puppetAndNode(name, of)
 	if err != nil {
 		return err
@@ -38,7 +39,7 @@ func (w *World) puppetAsks(name, of, which, force string) error {
 	if which != "the same" {
 		info, err := m.info(w.ctx, "CLUSTER", "INFO")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		w.bus.epoch = uint64(number(info["cluster_current_epoch"]))
 		if which == "the next" {
@@ -47,7 +48,7 @@ func (w *World) puppetAsks(name, of, which, force string) error {
 			w.bus.epoch--
 		}
 	}
-	return w.toBus(p, m, bus.VoteRequest, func(f *bus.Frame) {
+	return w.sendFrame(p, m, bus.VoteRequest, func(f *bus.Frame) {
 		f.CurrentEpoch = w.bus.epoch
 		if force != "" {
 			f.Message = bus.MessageForce
@@ -55,12 +56,12 @@ func (w *World) puppetAsks(name, of, which, force string) error {
 	})
 }
 
-func (w *World) puppetWantsHandover(name, of string) error {
+func (w *World) puppetSendsMFStart(name, of string) error {
 	p, m, err := w.puppetAndNode(name, of)
 	if err != nil {
 		return err
 	}
-	return w.toBus(p, m, bus.ManualFailover, nil)
+	return w.sendFrame(p, m, bus.ManualFailover, nil)
 }
 
 func (w *World) puppetVotes(name, forWhom, before string) error {
@@ -78,13 +79,13 @@ func (w *World) puppetVotes(name, forWhom, before string) error {
 func (w *World) puppetVotesLate(name string) error {
 	p, err := w.puppet(name)
 	if err == nil && !p.VoteLate() {
-		return nonsense("nobody has asked puppet %s for its vote", name)
+		return invalidStep("no node has asked puppet %s for its vote", name)
 	}
 	return err
 }
 
-// hasAskedAbout checks the last vote request.
-func (w *World) hasAskedAbout(of, name, slots string, epoch int) error {
+// hasRequestedVote checks the last vote request.
+func (w *World) hasRequestedVote(of, name, slots string, epoch int) error {
 	p, m, err := w.puppetAndNode(name, of)
 	if err != nil {
 		return err
@@ -99,8 +100,8 @@ func (w *World) hasAskedAbout(of, name, slots string, epoch int) error {
 	return w.check(of, got == want, got, "a request with epoch and slots "+want)
 }
 
-// hasAskedPlainly checks that the first request for a vote lacks the flag with which voters skip their own check.
-func (w *World) hasAskedPlainly(of, name string) error {
+// askedWithoutForceAck checks that the node's first FAILOVER_AUTH_REQUEST has no FORCEACK flag.
+func (w *World) askedWithoutForceAck(of, name string) error {
 	p, m, err := w.puppetAndNode(name, of)
 	if err != nil {
 		return err

@@ -10,34 +10,34 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Steps for the link between a replica and its primary. Here a puppet plays the primary; in follower_steps.go a client
-// plays the replica.
+// Steps in which a puppet is the primary of a node. In step_replication_follower.go a client acts as the replica.
 
 func (w *World) replicationActions() []sentence {
 	return []sentence{
-		{`puppet ` + played + ` answers (PSYNC|AUTH|PING|REPLCONF) with "([^"]*)"`, w.answersWith},
-		{`puppet ` + played + ` answers PSYNC with CONTINUE( and a new replication id)?`, w.continues},
-		{`puppet ` + played + ` answers PSYNC with a snapshot with its length in which "([^"]*)" is "([^"]*)"`,
+		{`puppet ` + puppetName + ` answers (PSYNC|AUTH|PING|REPLCONF) with "([^"]*)"`, w.answersWith},
+		{`puppet ` + puppetName + ` answers PSYNC with CONTINUE( and a new replication id)?`, w.continues},
+		{`puppet ` + puppetName + ` answers PSYNC with a snapshot with its length in which "([^"]*)" is "([^"]*)"`,
 			w.sendsSnapshot(false)},
-		{`puppet ` + played + ` answers PSYNC with a snapshot between two marks in which "([^"]*)" is "([^"]*)"`,
+		{`puppet ` + puppetName + ` answers PSYNC with a snapshot between two marks in which "([^"]*)" is "([^"]*)"`,
 			w.sendsSnapshot(true)},
-		{`puppet ` + played + ` answers PSYNC with a snapshot, and at once with "([^"]*)"`, w.sendsSnapshotAndStream},
-		{`puppet ` + played + ` answers PSYNC with a snapshot that does not end`, w.sendsEndlessSnapshot},
-		{`puppet ` + played + ` sends its replica "([^"]*)"`, w.streams},
-		{`puppet ` + played + ` closes the link to its replica`, w.hangsUp},
+		{`puppet ` + puppetName + ` answers PSYNC with a snapshot, and at once with "([^"]*)"`,
+			w.sendsSnapshotAndStream},
+		{`puppet ` + puppetName + ` answers PSYNC with a snapshot that does not end`, w.sendsEndlessSnapshot},
+		{`puppet ` + puppetName + ` sends its replica "([^"]*)"`, w.sendsToReplica},
+		{`puppet ` + puppetName + ` closes the link to its replica`, w.closesReplicaLink},
 	}
 }
 
 func (w *World) replicationStatements() []sentence {
 	return []sentence{
-		{`the replica of puppet ` + played + ` has asked for a snapshot`, w.hasAskedForSnapshot},
-		{`the replica of puppet ` + played + ` has asked to continue(?: and to repeat the last (\d+) commands)?`,
+		{`the replica of puppet ` + puppetName + ` has asked for a snapshot`, w.hasAskedForSnapshot},
+		{`the replica of puppet ` + puppetName + ` has asked to continue(?: and to repeat the last (\d+) commands)?`,
 			w.hasAskedToContinue},
-		{`the replica of puppet ` + played + ` has sent (no )?"([^"]*)"`, w.hasSent},
-		{`the replica of puppet ` + played + ` has acknowledged every byte`, w.hasAcknowledged},
-		{`the replica of puppet ` + played + ` has acknowledged nothing`, w.hasNotAcknowledged},
-		{`the replica of puppet ` + played + ` has sent nothing but acknowledgements`, w.hasOnlyAcknowledged},
-		{`the replica of puppet ` + played + ` acknowledges every second`, w.acknowledgesEverySecond},
+		{`the replica of puppet ` + puppetName + ` has sent (no )?"([^"]*)"`, w.hasSent},
+		{`the replica of puppet ` + puppetName + ` has acknowledged every byte`, w.hasAcknowledged},
+		{`the replica of puppet ` + puppetName + ` has acknowledged nothing`, w.hasNotAcknowledged},
+		{`the replica of puppet ` + puppetName + ` has sent nothing but acknowledgements`, w.hasOnlyAcknowledged},
+		{`the replica of puppet ` + puppetName + ` acknowledges every second`, w.acknowledgesEverySecond},
 	}
 }
 
@@ -53,7 +53,7 @@ func newReplicationID(p *puppet.Puppet) string {
 	return strings.Repeat(digit, 40)
 }
 
-// answersWith sets the answer to a command to one line. After such an answer to PSYNC, no data follow.
+// answersWith sets the puppet's reply to a command. No data follows such a reply to PSYNC.
 func (w *World) answersWith(name, command, line string) error {
 	return w.withPuppet(name, func(p *puppet.Puppet) error {
 		if command == "PSYNC" {
@@ -124,25 +124,25 @@ func snapshotAnswer(id string, marked bool, file string) puppet.Answer {
 		mark := strings.Repeat("0123456789", 4)
 		head, rest = "$EOF:"+mark+"\r\n", file+mark
 	}
-	const begun = 3 // bytes of the head
+	const split = 3 // bytes of the head
 	last := len(rest) - 10
 	return puppet.Answer{ID: id, Offset: snapshotOffset, Pieces: []string{
 		"\n+FULL", fmt.Sprintf("RESYNC %s %d\r\n", id, snapshotOffset),
-		head[:begun], head[begun:] + rest[:last], rest[last:],
+		head[:split], head[split:] + rest[:last], rest[last:],
 	}}
 }
 
 // snapshotWith returns an RDB file with one string, in a version that every server reads, and without a checksum.
 func snapshotWith(key, value string) string {
 	const version, selectDB, isString, end = "REDIS0009", "\xfe\x00", "\x00", "\xff"
-	return version + selectDB + isString + short(key) + short(value) + end + strings.Repeat("\x00", 8)
+	return version + selectDB + isString + rdbString(key) + rdbString(value) + end + strings.Repeat("\x00", 8)
 }
 
-// short returns a text of less than 64 bytes as in an RDB file.
-func short(text string) string { return string([]byte{byte(len(text))}) + text }
+// rdbString encodes a text of less than 64 bytes for an RDB file.
+func rdbString(text string) string { return string([]byte{byte(len(text))}) + text }
 
-// streams sends a command as soon as the replica is ready for it.
-func (w *World) streams(name, command string) error {
+// sendsToReplica sends a command as soon as the replica is ready for it.
+func (w *World) sendsToReplica(name, command string) error {
 	args, err := w.command(command)
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (w *World) streams(name, command string) error {
 	})
 }
 
-func (w *World) hangsUp(name string) error {
+func (w *World) closesReplicaLink(name string) error {
 	return w.withPuppet(name, func(p *puppet.Puppet) error {
 		p.HangUp()
 		return nil
@@ -215,7 +215,7 @@ func (w *World) acknowledgesEverySecond(name string) error {
 	const tries, most = 5, 1500 * time.Millisecond
 	var last time.Time
 	for try := 0; ; try++ {
-		if err := w.streams(name, "PING"); err != nil {
+		if err := w.sendsToReplica(name, "PING"); err != nil {
 			return err
 		}
 		if err := w.within(joinTimeouts, func() error { return w.hasAcknowledged(name) }); err != nil {

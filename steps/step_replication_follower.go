@@ -28,15 +28,15 @@ func (w *World) followerStatements() []sentence {
 	}
 }
 
-// backlog is what a node says of its backlog.
+// backlog has the fields of INFO replication that describe a node's backlog.
 type backlog struct {
-	id          string
-	first, last int64 // offsets
-	earlierID   string
-	second      int64 // the first offset that earlierID does not share; -1: there is no such id
+	id           string
+	first, last  int64 // offsets
+	id2          string
+	secondOffset int64 // second_repl_offset; -1 without a second id
 }
 
-// backlogOn returns a node and what it says of its backlog.
+// backlogOn returns a node and its backlog.
 func (w *World) backlogOn(name string) (*member, backlog, error) {
 	m, err := w.node(name)
 	if err != nil {
@@ -49,7 +49,7 @@ func (w *World) backlogOn(name string) (*member, backlog, error) {
 func (w *World) backlogOf(m *member) (backlog, error) {
 	info, err := m.info(w.ctx, "INFO", "replication")
 	if err != nil {
-		return backlog{}, w.silence(m, err)
+		return backlog{}, w.noAnswer(m, err)
 	}
 	offset := func(field string) int64 {
 		n, _ := strconv.ParseInt(info[field], 10, 64)
@@ -59,7 +59,7 @@ func (w *World) backlogOf(m *member) (backlog, error) {
 		info["master_replid2"], offset("second_repl_offset")}, nil
 }
 
-// followsWrites begins at the end of the stream. The client can announce an address, as a replica does.
+// followsWrites connects a follower at the end of the stream. It announces addr, if given, as a replica does.
 func (w *World) followsWrites(name, addr string) error {
 	m, has, err := w.backlogOn(name)
 	if err != nil {
@@ -77,18 +77,17 @@ func (w *World) followsWrites(name, addr string) error {
 	return w.checkEqual(name, answer, "+CONTINUE") // without an id, since the client has not announced psync2
 }
 
-// hasReceivedWrites compares the stream with a table. PING, SELECT and REPLCONF do not count: when they come, and how
-// often, differs.
+// hasReceivedWrites compares the stream with a table. It ignores PING, SELECT and REPLCONF, whose timing varies.
 func (w *World) hasReceivedWrites(table *godog.Table) error {
 	f := w.follower
 	if f == nil {
-		return nonsense("no client follows the writes of a node")
+		return invalidStep("no client follows the writes of a node")
 	}
 	return w.checkWrites(f, "", table)
 }
 
 func (w *World) checkWrites(f *follower, anyOrder string, table *godog.Table) error {
-	f.look(w.ctx)
+	f.poll(w.ctx)
 	wanted, err := w.writtenRows(table)
 	if err != nil {
 		return err
@@ -115,7 +114,7 @@ func (w *World) writtenRows(table *godog.Table) (all []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, written(args))
+		all = append(all, normalizedCommand(args))
 	}
 	return all, nil
 }
@@ -133,36 +132,37 @@ func commandsIn(stream []byte) (all []string, err error) {
 		for _, arg := range v.Items {
 			args = append(args, arg.Text)
 		}
-		if text := written(args); !strings.HasPrefix(text, "SELECT ") {
+		if text := normalizedCommand(args); !strings.HasPrefix(text, "SELECT ") {
 			all = append(all, text)
 		}
 	}
 }
 
-// written returns a command as text, with its name in upper case.
-func written(args []string) string {
+// normalizedCommand returns a command as text, with its name in upper case.
+func normalizedCommand(args []string) string {
 	if len(args) == 0 {
 		return ""
 	}
 	return strings.Join(append([]string{strings.ToUpper(args[0])}, args[1:]...), " ")
 }
 
-// receivesAgain continues from random offsets, and compares what comes with what the follower has received.
+// receivesAgain sends PSYNC with random offsets, and compares the backlog with the stream that the follower has
+// received.
 func (w *World) receivesAgain(places int) error {
 	f := w.follower
 	if f == nil {
-		return nonsense("no client follows the writes of a node")
+		return invalidStep("no client follows the writes of a node")
 	}
 	has, err := w.backlogOf(f.of)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	if err := f.read(ctx, func() bool { return f.first+int64(len(f.stream)) > has.last }); err != nil {
-		return w.silence(f.of, err)
+		return w.noAnswer(f.of, err)
 	}
-	random, from := w.chance(), max(f.first, has.first)
+	random, from := w.random(), max(f.first, has.first)
 	for range places {
 		if err := w.receivesFrom(f, from+random.Int64N(has.last+1-from)); err != nil {
 			return err
@@ -185,7 +185,7 @@ func (w *World) receivesFrom(f *follower, next int64) error {
 		return w.check(f.of.name, false, what+answer, "+CONTINUE")
 	}
 	wanted := f.stream[next-f.first:]
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	if err := again.read(ctx, func() bool { return len(again.stream) >= len(wanted) }); err != nil {
 		return w.check(f.of.name, false, fmt.Sprintf("%s%d bytes", what, len(again.stream)),
@@ -195,7 +195,7 @@ func (w *World) receivesFrom(f *follower, next int64) error {
 		"the same bytes")
 }
 
-// continuesWithinBacklog tries the first byte of the backlog and the next one to come, and then what is beyond.
+// continuesWithinBacklog checks that PSYNC continues at both ends of the backlog, and not beyond them.
 func (w *World) continuesWithinBacklog(name string) error {
 	m, has, err := w.backlogOn(name)
 	if err != nil {
@@ -211,9 +211,9 @@ func (w *World) continuesWithinBacklog(name string) error {
 	beyond := []place{
 		{has.id, has.first - 1}, {has.id, has.last + far}, {stranger, has.first}, {stranger, has.last + 1},
 	}
-	if has.second >= has.first { // otherwise there was no earlier id, or the backlog no longer reaches it
-		within = append(within, place{has.earlierID, has.second})
-		beyond = append(beyond, place{has.earlierID, has.second + 1})
+	if has.secondOffset >= has.first { // otherwise there was no earlier id, or the backlog no longer reaches it
+		within = append(within, place{has.id2, has.secondOffset})
+		beyond = append(beyond, place{has.id2, has.secondOffset + 1})
 	}
 	for i, at := range slices.Concat(within, beyond) {
 		continues, err := w.continuesFrom(m, at.id, at.next)
@@ -233,8 +233,8 @@ func (w *World) continuesWithinBacklog(name string) error {
 	return nil
 }
 
-// continuesFrom reports whether the node answers PSYNC with CONTINUE. That comes at once, and the announcement of a
-// snapshot perhaps later.
+// continuesFrom reports whether the node answers PSYNC with CONTINUE. It waits only briefly, since CONTINUE comes at
+// once, while FULLRESYNC may be delayed.
 func (w *World) continuesFrom(m *member, id string, next int64) (bool, error) {
 	const atOnce = time.Second
 	f, err := w.openLink(m, []string{"PSYNC", id, strconv.FormatInt(next, 10)})

@@ -12,8 +12,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Steps with several clients that play replicas, and have names. A follower reads and acknowledges only when a step
-// says so, and so can be a replica that is slow, silent or stuck.
+// Steps with several named clients that act as replicas. A follower reads and acknowledges only when a step says so,
+// and can therefore simulate a slow, silent or stuck replica.
 
 func (w *World) namedFollowerActions() []sentence {
 	return []sentence{
@@ -52,7 +52,7 @@ func (w *World) addFollower(name string, f *namedFollower) {
 func (w *World) withFollower(name string, do func(*namedFollower) error) error {
 	f := w.followers[name]
 	if f == nil {
-		return nonsense("there is no follower %s", name)
+		return invalidStep("there is no follower %s", name)
 	}
 	return do(f)
 }
@@ -71,13 +71,13 @@ func (w *World) followerSends(name, requests, node string) error {
 		}
 		requests = strings.ReplaceAll(requests, "<offset>", fmt.Sprint(has.last))
 	}
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	f := w.followers[name]
 	if f == nil {
 		conn, err := wire.Dial(ctx, m.Addr())
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		conn.Trace(func(e wire.Exchange) { w.trace.add(m.name, e) })
 		f = &namedFollower{follower: follower{of: m, conn: conn}}
@@ -91,7 +91,7 @@ func (w *World) followerSends(name, requests, node string) error {
 		}
 		if args[0] == "SYNC" || args[0] == "PSYNC" {
 			f.asked = time.Now()
-			w.restored = false // the child process of a snapshot may outlive the scenario
+			w.reusable = false // the child process of a snapshot may outlive the scenario
 		}
 		if args[0] != "REPLCONF" || !f.asked.IsZero() {
 			piece = wire.AppendCommand(piece, args...)
@@ -99,17 +99,17 @@ func (w *World) followerSends(name, requests, node string) error {
 		}
 		switch reply, err := f.conn.Do(ctx, args...); {
 		case err != nil:
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		case reply.IsError() && args[1] == "version": // only Valkey has it
 			return &unsupported{"REPLCONF version was answered by " + reply.Brief()}
 		case reply.IsError():
 			return f.refused(args, reply)
 		}
 	}
-	return w.silence(m, f.conn.SendRaw(piece))
+	return w.noAnswer(m, f.conn.SendRaw(piece))
 }
 
-// followerContinues makes a follower that needs no snapshot. The node must have a backlog.
+// followerContinues connects a follower by partial resynchronization. The node must have a backlog.
 func (w *World) followerContinues(name, node string) error {
 	m, has, err := w.backlogOn(node)
 	if err != nil {
@@ -135,15 +135,15 @@ func (w *World) followerLeaves(name string) error {
 func (w *World) followerGetsSnapshot(name, form, has, quoted string) error {
 	text, err := strconv.Unquote(quoted)
 	if err != nil {
-		return nonsense("%s is no text in quotes", quoted)
+		return invalidStep("%s is not a quoted string", quoted)
 	}
 	return w.withFollower(name, func(f *namedFollower) error {
 		if f.copied == nil {
-			ctx, cancel := w.limited()
+			ctx, cancel := w.commandContext()
 			defer cancel()
 			s, err := f.snapshot(ctx, false)
 			if err != nil {
-				return w.silence(f.of, err)
+				return w.noAnswer(f.of, err)
 			}
 			f.copied = &s
 		}
@@ -159,7 +159,7 @@ func (w *World) followerGetsSnapshot(name, form, has, quoted string) error {
 // followerGetsBeginning reads little more than count bytes, and keeps them for followerGetsSnapshot.
 func (w *World) followerGetsBeginning(name string, count int) error {
 	return w.withFollower(name, func(f *namedFollower) error {
-		ctx, cancel := w.limited()
+		ctx, cancel := w.commandContext()
 		defer cancel()
 		arrived := func() int {
 			_, file, _ := bytes.Cut(f.stream, []byte("$"))
@@ -171,10 +171,10 @@ func (w *World) followerGetsBeginning(name string, count int) error {
 	})
 }
 
-// followerGetsEmptyLine waits for what a primary sends each second to a replica whose snapshot has not begun.
+// followerGetsEmptyLine waits for the newline that a primary sends every second until a replica's snapshot begins.
 func (w *World) followerGetsEmptyLine(name string) error {
 	return w.withFollower(name, func(f *namedFollower) error {
-		ctx, cancel := w.limited()
+		ctx, cancel := w.commandContext()
 		defer cancel()
 		f.read(ctx, func() bool { return len(f.stream) > 0 })
 		return w.checkEqual(f.of.name, fmt.Sprintf("%.1q", f.stream), `"\n"`)
@@ -188,7 +188,7 @@ func (w *World) followerHasWrites(name, anyOrder string, table *godog.Table) err
 func (w *World) followerLinkIs(name, state string) error {
 	return w.withFollower(name, func(f *namedFollower) error {
 		got := "closed"
-		if f.look(w.ctx) {
+		if f.poll(w.ctx) {
 			got = "open"
 		}
 		return w.checkEqual(f.of.name, "the link of "+name+" is "+got, "the link of "+name+" is "+state)
@@ -201,7 +201,7 @@ func (w *World) countsLagFromPSYNC(node, name string) error {
 	return w.withFollower(name, func(f *namedFollower) error {
 		info, err := f.of.info(w.ctx, "INFO", "replication")
 		if err != nil {
-			return w.silence(f.of, err)
+			return w.noAnswer(f.of, err)
 		}
 		line := info["slave"+itoa(number(info["connected_slaves"])-1)]
 		_, rest, has := strings.Cut(line, "lag=")

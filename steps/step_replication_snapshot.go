@@ -30,11 +30,11 @@ func (w *World) receivesSnapshot(name, requests, only, form, has, text string) e
 		return err
 	}
 	defer f.conn.Close()
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	s, err := f.snapshot(ctx, only != "")
 	if err != nil {
-		return w.silence(m, err)
+		return w.noAnswer(m, err)
 	}
 	got := []string{"FULLRESYNC " + strconv.FormatBool(s.announced), "marks " + strconv.FormatBool(s.marked),
 		fmt.Sprintf("%s %t", text, bytes.Contains(s.file, []byte(text))), fmt.Sprintf("connection closed %t", s.ended)}

@@ -7,7 +7,7 @@ import (
 
 func (w *World) replicaSyncActions() []sentence {
 	return []sentence{
-		{`every replica is in sync`, w.giveReplicasInSync},
+		{`every replica is in sync`, w.awaitReplicasInSync},
 	}
 }
 
@@ -23,7 +23,7 @@ func (w *World) replicaSyncStatements() []sentence {
 // syncTimeouts is how many node timeouts replicas may take to catch up while nobody writes.
 const syncTimeouts = 10
 
-func (w *World) giveReplicasInSync() error {
+func (w *World) awaitReplicasInSync() error {
 	return w.within(syncTimeouts, w.replicasAreInSync)
 }
 
@@ -33,13 +33,13 @@ func (w *World) replicasAreInSync() error { return w.eachReplica(w.isInSync) }
 func (w *World) isInSync(replica, primary *member) error {
 	ahead, err := primary.info(w.ctx, "INFO", "replication")
 	if err != nil {
-		return w.silence(primary, err)
+		return w.noAnswer(primary, err)
 	}
 	behind, err := replica.info(w.ctx, "INFO", "replication")
 	if err != nil {
-		return w.silence(replica, err)
+		return w.noAnswer(replica, err)
 	}
-	if w.cluster.guest != nil && behind["master_link_status"] == "up" &&
+	if w.cluster.shared != nil && behind["master_link_status"] == "up" &&
 		number(behind["slave_repl_offset"]) > number(ahead["master_repl_offset"]) {
 		ahead["master_repl_offset"] = behind["slave_repl_offset"] // others have written since
 	}
@@ -50,8 +50,8 @@ func (w *World) isInSync(replica, primary *member) error {
 	return w.checkEqual(replica.name, got, "link up, offset "+ahead["master_repl_offset"])
 }
 
-// eachReplica calls do for each replica and its primary. These are the nodes that were formed as replicas, and those
-// that have become some since.
+// eachReplica calls do for each replica and its primary: for nodes that were formed as replicas, and those that have
+// become replicas since.
 func (w *World) eachReplica(do func(replica, primary *member) error) error {
 	found := false
 	for _, m := range w.cluster.members {
@@ -91,7 +91,7 @@ func (w *World) replicasHoldAsMany() error {
 
 func (w *World) replicasHoldTheSame() error {
 	return w.eachReplica(func(replica, primary *member) error {
-		held, err := w.held([]*member{primary})
+		held, err := w.keysHeld([]*member{primary})
 		if err != nil {
 			return err
 		}
@@ -133,7 +133,7 @@ func (w *World) holdTheSame(replica, primary *member) (int, error) {
 	if err := w.isInSync(replica, primary); err != nil {
 		return 0, err
 	}
-	held, err := w.held([]*member{primary, replica})
+	held, err := w.keysHeld([]*member{primary, replica})
 	if err != nil {
 		return 0, err
 	}

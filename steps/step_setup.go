@@ -11,15 +11,15 @@ import (
 
 func (w *World) setupActions() []sentence {
 	return []sentence{
-		{strings.Trim(catalogue.ClusterSentence.String(), "^$"), w.giveCluster},
-		{strings.Trim(catalogue.StrangersSentence.String(), "^$"), w.giveStrangers},
+		{strings.Trim(catalogue.ClusterSentence.String(), "^$"), w.givenCluster},
+		{strings.Trim(catalogue.StrangersSentence.String(), "^$"), w.givenUnconnectedNodes},
 		{strings.Trim(catalogue.AloneSentence.String(), "^$"),
-			func() error { return w.giveShape(catalogue.Shape{Primaries: 1, Alone: true}) }},
+			func() error { return w.takeCluster(catalogue.Shape{Primaries: 1, Alone: true}) }},
 	}
 }
 
-func (w *World) giveCluster(primaries, replicas, spares, option, value string) error {
-	err := w.giveShape(catalogue.Shape{Primaries: number(primaries), Replicas: number(replicas),
+func (w *World) givenCluster(primaries, replicas, spares, option, value string) error {
+	err := w.takeCluster(catalogue.Shape{Primaries: number(primaries), Replicas: number(replicas),
 		Spares: number(spares)})
 	if err != nil || option == "" {
 		return err
@@ -27,28 +27,28 @@ func (w *World) giveCluster(primaries, replicas, spares, option, value string) e
 	return w.setOption(option, value)
 }
 
-func (w *World) giveStrangers(count string) error {
-	return w.giveShape(catalogue.Shape{Strangers: number(count)})
+func (w *World) givenUnconnectedNodes(count string) error {
+	return w.takeCluster(catalogue.Shape{Strangers: number(count)})
 }
 
-func (w *World) giveShape(s catalogue.Shape) (err error) {
+func (w *World) takeCluster(s catalogue.Shape) (err error) {
 	s.Demands = w.scenario.Shape.Demands
 	if w.cluster != nil { // from the background of the feature
-		w.pool.giveBack(w.cluster, w.restored, w.scenario)
+		w.pool.giveBack(w.cluster, w.reusable, w.scenario)
 	}
 	if _, fits := permissionToFit(w.scenario); fits && w.pool.exists && w.pool.allowed < destructive {
-		return w.adoptAsGuest(s)
+		return w.adoptShared(s)
 	}
 	w.cluster, err = w.pool.take(w.ctx, s)
 	if err == nil {
 		w.ctx = secure.With(w.ctx, w.cluster.kit)
-		err = w.movesAnywhere()
+		err = w.requireAtomicOnAllNodes()
 	}
 	if err == nil {
 		err = w.awaitSecret()
 	}
 	if forming := (*formError)(nil); errors.As(err, &forming) {
-		w.unformed = forming.recording
+		w.failedForming = forming.recording
 	}
 	w.began = time.Now()
 	if err == nil && w.recorder != nil {

@@ -5,8 +5,8 @@ import "github.com/clusterspec/clusterspec/compose/wire"
 func (w *World) administrationActions() []sentence {
 	return []sentence{
 		{`node ` + one + ` meets node ` + one, w.meets},
-		{`node ` + one + ` is given slots (\d+)-(\d+)`, w.giveSlots},
-		{`node ` + one + ` is given the (even|odd) slots`, w.giveEverySecondSlot},
+		{`node ` + one + ` is given slots (\d+)-(\d+)`, w.addSlots},
+		{`node ` + one + ` is given the (even|odd) slots`, w.addEverySecondSlot},
 		{`the other nodes forget node ` + one, w.othersForget},
 		{`every node is told to delete slot (\d+)`, func(slot int) error { return w.everyNodeDeletes(slot, slot) }},
 		{`every node is told to delete slots (\d+)-(\d+)`, w.everyNodeDeletes},
@@ -18,19 +18,19 @@ func (w *World) meets(name, other string) error {
 	if err != nil {
 		return err
 	}
-	return w.silence(members[0], members[0].demand(w.ctx, members[1].meetArgs()...))
+	return w.noAnswer(members[0], members[0].expectOK(w.ctx, members[1].meetArgs()...))
 }
 
-func (w *World) giveSlots(name string, from, to int) error {
+func (w *World) addSlots(name string, from, to int) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
 	}
-	return w.silence(m, m.demand(w.ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(from, to)...)...))
+	return w.noAnswer(m, m.expectOK(w.ctx, append([]string{"CLUSTER", "ADDSLOTS"}, slotArgs(from, to)...)...))
 }
 
-// giveEverySecondSlot makes the longest list of slots that a node can have.
-func (w *World) giveEverySecondSlot(name, which string) error {
+// addEverySecondSlot gives a node the longest possible list of slot ranges.
+func (w *World) addEverySecondSlot(name, which string) error {
 	m, err := w.node(name)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (w *World) giveEverySecondSlot(name, which string) error {
 			args = append(args, itoa(slot))
 		}
 	}
-	return w.silence(m, m.demand(w.ctx, args...))
+	return w.noAnswer(m, m.expectOK(w.ctx, args...))
 }
 
 func (w *World) othersForget(name string) error {
@@ -53,7 +53,7 @@ func (w *World) othersForget(name string) error {
 		if m == forgotten {
 			return nil
 		}
-		return w.silence(m, m.demand(w.ctx, "CLUSTER", "FORGET", forgotten.id))
+		return w.noAnswer(m, m.expectOK(w.ctx, "CLUSTER", "FORGET", forgotten.id))
 	})
 }
 
@@ -61,6 +61,6 @@ func (w *World) othersForget(name string) error {
 // others.
 func (w *World) everyNodeDeletes(from, to int) error {
 	return w.each("every node", func(m *member) error {
-		return w.silence(m, m.demand(w.ctx, append([]string{"CLUSTER", "DELSLOTS"}, slotArgs(from, to)...)...))
+		return w.noAnswer(m, m.expectOK(w.ctx, append([]string{"CLUSTER", "DELSLOTS"}, slotArgs(from, to)...)...))
 	})
 }

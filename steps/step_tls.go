@@ -19,8 +19,8 @@ import (
 
 // A cluster with the tag @needs:tls has a password and accepts only TLS until a step opens a plain port.
 
-// appearing matches how a client or a node connects.
-const appearing = `(in plain text|without a certificate|with an expired certificate|with a certificate of strangers|with a certificate of the cluster)`
+// connectsHow matches how a client or a node connects.
+const connectsHow = `(in plain text|without a certificate|with an expired certificate|with a certificate of strangers|with a certificate of the cluster)`
 
 func (w *World) tlsActions() []sentence {
 	return []sentence{
@@ -33,12 +33,13 @@ func (w *World) tlsActions() []sentence {
 
 func (w *World) tlsStatements() []sentence {
 	return []sentence{
-		{who + ` (serves?|turns? away) a client ` + appearing,
-			func(subject, verb, how string) error { return w.treats(subject, verb, how, w.serves) }},
-		{who + ` (answers?|turns? away) a peer ` + appearing,
-			func(subject, verb, how string) error { return w.treats(subject, verb, how, w.answersPeer) }},
+		{who + ` (serves?|turns? away) a client ` + connectsHow,
+			func(subject, verb, how string) error { return w.checkAcceptance(subject, verb, how, w.serves) }},
+		{who + ` (answers?|turns? away) a peer ` + connectsHow,
+			func(subject, verb, how string) error { return w.checkAcceptance(subject, verb, how, w.answersPeer) }},
 		{`(CLUSTER SLOTS|CLUSTER NODES) on ` + who +
-			` gives clients by TLS the TLS port of every node, and those in plain text the other`, w.givesFittingPorts},
+			` gives clients by TLS the TLS port of every node, and those in plain text the other`,
+			w.reportsMatchingPorts},
 		{`every node shows its new certificate`, w.showsNewCertificate},
 	}
 }
@@ -46,7 +47,7 @@ func (w *World) tlsStatements() []sentence {
 // tlsKit returns the certificates of the scenario's cluster.
 func (w *World) tlsKit() (*secure.Kit, error) {
 	if w.cluster == nil || w.cluster.kit == nil || !w.cluster.kit.TLS {
-		return nil, nonsense("the cluster does not speak TLS; the scenario needs the tag @needs:tls")
+		return nil, invalidStep("the cluster does not speak TLS; the scenario needs the tag @needs:tls")
 	}
 	return w.cluster.kit, nil
 }
@@ -57,13 +58,13 @@ func (w *World) openPlainPorts() error {
 	if _, err := w.tlsKit(); err != nil {
 		return err
 	}
-	w.restored = false
+	w.reusable = false
 	for _, m := range w.cluster.members {
 		if err := w.openPlainPort(m); err != nil {
 			return err
 		}
 		// Redis notices its new port only when it updates the announced addresses, which this option triggers.
-		if err := w.sets(m, "cluster-announce-bus-port", itoa(m.BusPort())); err != nil {
+		if err := w.configSet(m, "cluster-announce-bus-port", itoa(m.BusPort())); err != nil {
 			return err
 		}
 	}
@@ -76,14 +77,14 @@ func (w *World) openPlainPort(m *member) (err error) {
 		if m.plainPort, err = w.unusedPort(); err != nil {
 			return err
 		}
-		if err = w.sets(m, "port", m.plainPort); err == nil {
+		if err = w.configSet(m, "port", m.plainPort); err == nil {
 			return nil
 		}
 	}
 	return err
 }
 
-func (w *World) sets(m *member, option, value string) error {
+func (w *World) configSet(m *member, option, value string) error {
 	reply, err := target.Ask(w.ctx, m.Addr(), "CONFIG", "SET", option, value)
 	if err == nil && reply.IsError() {
 		err = w.check(m.name, false, reply.String(), `simple "OK" in answer to CONFIG SET `+option)
@@ -91,9 +92,9 @@ func (w *World) sets(m *member, option, value string) error {
 	return err
 }
 
-// plainly returns a context and an address for connecting in plain text.
-func (m *member) plainly(ctx context.Context) (context.Context, string) {
-	return access.With(ctx, access.Access{User: m.way.User, Password: m.way.Password}),
+// plainTextAddr returns a context and an address for connecting in plain text.
+func (m *member) plainTextAddr(ctx context.Context) (context.Context, string) {
+	return access.With(ctx, access.Access{User: m.access.User, Password: m.access.Password}),
 		net.JoinHostPort(m.host(), m.plainPort)
 }
 
@@ -103,17 +104,17 @@ func (w *World) sendsInPlainText(command, name string) error {
 		return err
 	}
 	began := time.Now()
-	ctx, addr := m.plainly(w.ctx)
+	ctx, addr := m.plainTextAddr(w.ctx)
 	value, err := target.Ask(ctx, addr, args...)
 	w.trace.add(m.name, wire.Exchange{At: began, Request: args, Reply: value, Err: err})
 	w.last = reply{m, args, value}
-	return w.silence(m, err)
+	return w.noAnswer(m, err)
 }
 
-// givesFittingPorts asks a node with TLS and in plain text, and compares the port it reports for every node.
-func (w *World) givesFittingPorts(where, subject string) error {
+// reportsMatchingPorts asks a node with TLS and in plain text, and compares the port it reports for every node.
+func (w *World) reportsMatchingPorts(where, subject string) error {
 	return w.each(subject, func(m *member) error {
-		ctx, addr := m.plainly(w.ctx)
+		ctx, addr := m.plainTextAddr(w.ctx)
 		for _, way := range []struct {
 			ctx  context.Context
 			addr string
@@ -121,9 +122,9 @@ func (w *World) givesFittingPorts(where, subject string) error {
 			name string
 		}{{w.ctx, m.Addr(), (*member).port, "by TLS"},
 			{ctx, addr, func(m *member) string { return m.plainPort }, "in plain text"}} {
-			ports, err := portsTold(way.ctx, way.addr, where)
+			ports, err := reportedPorts(way.ctx, way.addr, where)
 			if err != nil {
-				return w.silence(m, err)
+				return w.noAnswer(m, err)
 			}
 			for _, about := range w.cluster.members {
 				if err := w.checkEqual(m.name, about.name+" has port "+ports[about.id]+" "+way.name,
@@ -136,8 +137,8 @@ func (w *World) givesFittingPorts(where, subject string) error {
 	})
 }
 
-// portsTold returns the client ports that a node reports, by node id.
-func portsTold(ctx context.Context, addr, where string) (map[string]string, error) {
+// reportedPorts returns the client ports that a node reports, by node id.
+func reportedPorts(ctx context.Context, addr, where string) (map[string]string, error) {
 	reply, err := target.Ask(ctx, addr, "CLUSTER", where[len("CLUSTER "):])
 	if err != nil {
 		return nil, err
@@ -159,14 +160,16 @@ func portsTold(ctx context.Context, addr, where string) (map[string]string, erro
 	return ports, err
 }
 
-// treats checks whether nodes accept a kind of connection. reached tries it and returns whether it was accepted, and
-// what happened.
-func (w *World) treats(subject, verb, how string, reached func(m *member, shown *tls.Config) (bool, string)) error {
+// checkAcceptance checks whether nodes accept a kind of connection. reached tries one, and returns whether it was
+// accepted and what happened.
+func (w *World) checkAcceptance(
+	subject, verb, how string, reached func(m *member, shown *tls.Config) (bool, string),
+) error {
 	kit, err := w.tlsKit()
 	if err != nil {
 		return err
 	}
-	shown, err := appearance(kit, how)
+	shown, err := tlsConfigFor(kit, how)
 	if err != nil {
 		return err
 	}
@@ -184,8 +187,8 @@ func (w *World) treats(subject, verb, how string, reached func(m *member, shown 
 	})
 }
 
-// appearance returns the TLS configuration for a kind of connection, or nil for plain text.
-func appearance(kit *secure.Kit, how string) (*tls.Config, error) {
+// tlsConfigFor returns the TLS configuration for a kind of connection, or nil for plain text.
+func tlsConfigFor(kit *secure.Kit, how string) (*tls.Config, error) {
 	quality := secure.Good
 	switch how {
 	case "in plain text":
@@ -204,7 +207,7 @@ func appearance(kit *secure.Kit, how string) (*tls.Config, error) {
 // serves reports whether a node answers a client. A refused connection does not count as a rejection, since nothing
 // listens there.
 func (w *World) serves(m *member, shown *tls.Config) (bool, string) {
-	way := m.way
+	way := m.access
 	way.TLS = shown
 	reply, err := target.Ask(access.With(w.ctx, way), m.Addr(), "PING")
 	if err != nil {
@@ -215,7 +218,7 @@ func (w *World) serves(m *member, shown *tls.Config) (bool, string) {
 
 // answersPeer reports whether a node answers a ping on its bus port.
 func (w *World) answersPeer(m *member, shown *tls.Config) (bool, string) {
-	ctx, cancel := w.limited()
+	ctx, cancel := w.commandContext()
 	defer cancel()
 	conn, err := access.Access{TLS: shown}.Dial(ctx, m.busAddr())
 	if err != nil {
@@ -239,10 +242,10 @@ func (w *World) renewsCertificates() error {
 	if err != nil {
 		return err
 	}
-	w.restored = false
+	w.reusable = false
 	w.certificate = kit.Renewal()
 	return w.each("every node", func(m *member) error {
-		return m.demand(w.ctx, "CONFIG", "SET", "tls-cert-file", kit.File(secure.Renewed), "tls-key-file",
+		return m.expectOK(w.ctx, "CONFIG", "SET", "tls-cert-file", kit.File(secure.Renewed), "tls-key-file",
 			kit.KeyFile(secure.Renewed))
 	})
 }
@@ -253,7 +256,7 @@ func (w *World) replacesCertificates() error {
 	if err != nil {
 		return err
 	}
-	w.restored = false
+	w.reusable = false
 	name := "own-" + w.cluster.members[0].port() // other clusters use the same kit
 	for range 2 {
 		issued, err := kit.Issue(name, secure.Good)
@@ -262,7 +265,8 @@ func (w *World) replacesCertificates() error {
 		}
 		w.certificate = issued.Certificate[0]
 		err = w.each("every node", func(m *member) error {
-			return m.demand(w.ctx, "CONFIG", "SET", "tls-cert-file", kit.File(name), "tls-key-file", kit.KeyFile(name))
+			return m.expectOK(w.ctx, "CONFIG", "SET", "tls-cert-file", kit.File(name),
+				"tls-key-file", kit.KeyFile(name))
 		})
 		if err != nil {
 			return err
@@ -277,7 +281,7 @@ func (w *World) showsNewCertificate() error {
 	}
 	return w.each("every node", func(m *member) error {
 		var shown []byte
-		config := m.way.TLS.Clone()
+		config := m.access.TLS.Clone()
 		trusts := config.VerifyConnection
 		config.VerifyConnection = func(state tls.ConnectionState) error {
 			shown = state.PeerCertificates[0].Raw
@@ -285,7 +289,7 @@ func (w *World) showsNewCertificate() error {
 		}
 		conn, err := access.Access{TLS: config}.Dial(w.ctx, m.Addr())
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		conn.Close()
 		return w.check(m.name, bytes.Equal(shown, w.certificate), "another certificate", "the new certificate")

@@ -27,7 +27,7 @@ func (w *World) exporterActions() []sentence {
 
 func (w *World) exporterStatements() []sentence {
 	return []sentence{
-		{`the exporter complains of nothing`, w.exporterIsContent},
+		{`the exporter complains of nothing`, w.exporterLogIsClean},
 		{`the exporter found:`, w.exporterFound},
 	}
 }
@@ -48,7 +48,7 @@ type scrape struct {
 // exporterMissing says why the exporter cannot run, or returns "".
 func exporterMissing(ctx context.Context, _ target.Node) string {
 	if access.Of(ctx).TLS != nil {
-		return exporterProgram + " reads clusters in plain text only (its version 1.45)"
+		return exporterProgram + " 1.45 cannot read clusters that use TLS"
 	}
 	if _, err := exec.LookPath(exporterProgram); err != nil {
 		return exporterProgram + " is not on the PATH of this machine; Debian has it in a package of that name"
@@ -127,25 +127,25 @@ func readMetrics(page []byte) map[string][]float64 {
 	return metrics
 }
 
-func (w *World) exporterIsContent() error {
+func (w *World) exporterLogIsClean() error {
 	var complaints []string
 	for line := range strings.Lines(w.scrape.log) {
 		if !strings.Contains(line, "level=info") {
 			complaints = append(complaints, strings.TrimSpace(line))
 		}
 	}
-	return w.check(w.scrape.of.name, len(complaints) == 0, cut(strings.Join(complaints, "; ")),
+	return w.check(w.scrape.of.name, len(complaints) == 0, truncate(strings.Join(complaints, "; ")),
 		"a log without warnings and errors")
 }
 
 func (w *World) exporterFound(table *godog.Table) error {
 	if len(table.Rows) < 2 || len(table.Rows[0].Cells) != 2 || table.Rows[0].Cells[0].Value != "metric" ||
 		table.Rows[0].Cells[1].Value != "value" {
-		return nonsense("the table wants the columns metric and value, and rows")
+		return invalidStep("the table needs the columns metric and value, and at least one row")
 	}
 	for _, row := range table.Rows[1:] {
 		name, want := row.Cells[0].Value, row.Cells[1].Value
-		holds, got, err := w.scrape.judge(name, want)
+		holds, got, err := w.scrape.compare(name, want)
 		if err != nil {
 			return err
 		}
@@ -156,9 +156,9 @@ func (w *World) exporterFound(table *godog.Table) error {
 	return nil
 }
 
-// judge compares a metric with "a number", "above 0" or an exact value. If it has several sets of labels, the greatest
-// value counts.
-func (s *scrape) judge(name, want string) (holds bool, got string, err error) {
+// compare compares a metric with "a number", "above 0" or an exact value. If it has several sets of labels, the
+// greatest value counts.
+func (s *scrape) compare(name, want string) (holds bool, got string, err error) {
 	values := s.metrics[name]
 	if len(values) == 0 {
 		return false, "not there", nil
@@ -176,7 +176,7 @@ func (s *scrape) judge(name, want string) (holds bool, got string, err error) {
 	}
 	exactly, err := strconv.ParseFloat(want, 64)
 	if err != nil {
-		return false, got, nonsense("%q is no value of a metric", want)
+		return false, got, invalidStep("%q is not a value of a metric; use a number, \"a number\" or \"above 0\"", want)
 	}
 	return value == exactly, got, nil
 }

@@ -23,7 +23,7 @@ import (
 func (w *World) redisCLIActions() []sentence {
 	return []sentence{
 		{`redis-cli runs "([^"]*)"`, w.runsRedisCLI},
-		{`a server S that is no cluster node holds (\d+) keys`, w.giveStandalone},
+		{`a server S that is no cluster node holds (\d+) keys`, w.startStandalone},
 	}
 }
 
@@ -33,10 +33,10 @@ func (w *World) redisCLIStatements() []sentence {
 		{`redis-cli fails`, func() error { return w.redisCLIEnded(false) }},
 		{`redis-cli says "([^"]*)"`, func(text string) error { return w.redisCLIPrinted(text, true) }},
 		{`redis-cli does not say "([^"]*)"`, func(text string) error { return w.redisCLIPrinted(text, false) }},
-		{`redis-cli --cluster check of ` + who + ` finds nothing wrong`, w.checkIsClean},
-		{`redis-cli --cluster check finds fault with the cluster`, w.checkFindsFault},
-		{`the backup holds the slots of every primary and each of the keys`, w.backupIsWhole},
-		{`server S still holds all of its keys`, w.standaloneIsWhole},
+		{`redis-cli --cluster check of ` + who + ` finds nothing wrong`, w.clusterCheckIsClean},
+		{`redis-cli --cluster check finds fault with the cluster`, w.clusterCheckFails},
+		{`the backup holds the slots of every primary and each of the keys`, w.backupIsComplete},
+		{`server S still holds all of its keys`, w.standaloneHasAllKeys},
 		{`server S is empty`, w.standaloneIsEmpty},
 	}
 }
@@ -69,9 +69,9 @@ func (w *World) callRedisCLI(args ...string) (toolRun, error) {
 	defer cancel()
 	kit := secure.In(w.ctx)
 	flags, environment := kit.Flags(), kit.Environment()
-	if kit == nil { // the suite did not secure the cluster; use the connection settings of the run
-		way := access.Of(w.ctx)
-		flags, environment = way.Flags(), way.Environment()
+	if kit == nil { // the harness did not secure the cluster; use the connection settings of the run
+		settings := access.Of(w.ctx)
+		flags, environment = settings.Flags(), settings.Environment()
 	}
 	cmd := exec.CommandContext(ctx, redisCLI, append(flags, args...)...)
 	cmd.Env = append(append(os.Environ(), environment...), "TERM=dumb") // no colours
@@ -105,15 +105,15 @@ func (w *World) runsRedisCLI(command string) error {
 	return err
 }
 
-func (w *World) redisCLIEnded(well bool) error {
+func (w *World) redisCLIEnded(succeeded bool) error {
 	if w.tool.command == "" {
-		return nonsense("redis-cli was not run yet")
+		return invalidStep("redis-cli was not run yet")
 	}
 	want := w.tool.command + " fails"
-	if well {
+	if succeeded {
 		want = w.tool.command + " succeeds"
 	}
-	return w.check("", well == (w.tool.failed == nil), w.tool.outcome(), want)
+	return w.check("", succeeded == (w.tool.failed == nil), w.tool.outcome(), want)
 }
 
 // outcome returns how a call ended, with the end of its output.
@@ -124,19 +124,19 @@ func (r toolRun) outcome() string {
 	return r.failed.Error() + ", printing:\n" + r.tail()
 }
 
-func (w *World) redisCLIPrinted(text string, said bool) error {
+func (w *World) redisCLIPrinted(text string, printed bool) error {
 	resolved, err := w.resolve(text)
 	if err != nil {
 		return err
 	}
 	want := fmt.Sprintf("%q among what redis-cli printed", resolved)
-	if !said {
+	if !printed {
 		want = "no " + want
 	}
-	return w.check("", said == strings.Contains(w.tool.output, resolved), w.tool.outcome(), want)
+	return w.check("", printed == strings.Contains(w.tool.output, resolved), w.tool.outcome(), want)
 }
 
-func (w *World) checkIsClean(subject string) error {
+func (w *World) clusterCheckIsClean(subject string) error {
 	return w.each(subject, func(m *member) error {
 		run, err := w.callRedisCLI("--cluster", "check", m.Addr())
 		if err != nil {
@@ -148,7 +148,7 @@ func (w *World) checkIsClean(subject string) error {
 	})
 }
 
-func (w *World) checkFindsFault() error {
+func (w *World) clusterCheckFails() error {
 	run, err := w.callRedisCLI("--cluster", "check", w.cluster.running()[0].Addr())
 	if err != nil {
 		return err
@@ -156,21 +156,21 @@ func (w *World) checkFindsFault() error {
 	return w.check("", run.failed != nil, run.outcome(), run.command+" fails")
 }
 
-// backedUp is a node in the nodes.json of redis-cli.
-type backedUp struct {
+// backupNode is a node in the nodes.json of redis-cli.
+type backupNode struct {
 	Name  string   `json:"name"`
 	Host  string   `json:"host"`
 	Port  int      `json:"port"`
 	Slots [][2]int `json:"slots"`
 }
 
-// backupIsWhole checks that the backup has nodes.json and, for each primary, an RDB file with all its keys.
-func (w *World) backupIsWhole() error {
+// backupIsComplete checks that the backup has nodes.json and, for each primary, an RDB file with all its keys.
+func (w *World) backupIsComplete() error {
 	text, err := os.ReadFile(filepath.Join(w.scratch, "nodes.json"))
 	if err != nil {
 		return w.check("", false, err.Error(), "a file nodes.json")
 	}
-	var nodes []backedUp
+	var nodes []backupNode
 	if err := json.Unmarshal(text, &nodes); err != nil {
 		return w.check("", false, "nodes.json: "+err.Error(), "JSON")
 	}
@@ -178,7 +178,7 @@ func (w *World) backupIsWhole() error {
 	if err != nil {
 		return err
 	}
-	primaries, err := w.serving()
+	primaries, err := w.currentPrimaries()
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (w *World) backupIsWhole() error {
 	return nil
 }
 
-func (w *World) nodeIsBackedUp(m *member, v *view, nodes []backedUp) error {
+func (w *World) nodeIsBackedUp(m *member, v *view, nodes []backupNode) error {
 	slots := ""
 	for _, n := range nodes {
 		if n.Name == m.id {
@@ -212,7 +212,7 @@ func (w *World) nodeIsBackedUp(m *member, v *view, nodes []backedUp) error {
 		return err
 	}
 	isSnapshot := bytes.HasPrefix(snapshot, []byte("REDIS00")) || bytes.HasPrefix(snapshot, []byte("VALKEY0"))
-	if err := w.check(m.name, isSnapshot, fmt.Sprintf("a file that begins with %q", cut(string(snapshot))),
+	if err := w.check(m.name, isSnapshot, fmt.Sprintf("a file that begins with %q", truncate(string(snapshot))),
 		"an RDB file"); err != nil {
 		return err
 	}
@@ -232,17 +232,17 @@ type standalone struct {
 	*member
 }
 
-// giveStandalone starts and fills a server of the target's kind without cluster mode. Its keys become the dataset that
+// startStandalone starts and fills a server of the target's kind without cluster mode. Its keys become the dataset that
 // cluster clients expect later.
-func (w *World) giveStandalone(count int) error {
+func (w *World) startStandalone(count int) error {
 	options := nodeOptions(w.nodeTimeout)
 	options["cluster-enabled"] = "no"
 	started, err := startNodes(w.ctx, w.pool.target, target.Topology{Nodes: 1, Options: options, Neighbours: true})
 	if err != nil {
 		return err
 	}
-	w.single = &standalone{started, &member{Node: started.Nodes()[0], name: "S"}}
-	if err := w.acceptPlainText(w.ctx, w.single.member); err != nil {
+	w.standalone = &standalone{started, &member{Node: started.Nodes()[0], name: "S"}}
+	if err := w.acceptPlainText(w.ctx, w.standalone.member); err != nil {
 		return err
 	}
 	w.data.fill(count, func(i int) string { return fmt.Sprintf("key:%d", i) })
@@ -250,23 +250,23 @@ func (w *World) giveStandalone(count int) error {
 	for _, key := range w.data.keys() {
 		commands = append(commands, []string{"SET", key, w.data.values[key]})
 	}
-	values, err := w.client("first").pipeline(w.single.member, commands...)
+	values, err := w.client("first").pipeline(w.standalone.member, commands...)
 	for i := 0; i < len(values) && err == nil; i++ {
 		err = w.checkEqual("S", values[i].String(), `simple "OK"`)
 	}
 	return err
 }
 
-func (w *World) standaloneIsWhole() error {
-	held, err := w.held([]*member{w.single.member})
+func (w *World) standaloneHasAllKeys() error {
+	held, err := w.keysHeld([]*member{w.standalone.member})
 	if err != nil {
 		return err
 	}
-	return w.checkKeys(w.single.member, held[w.single.member], w.data.keys())
+	return w.checkKeys(w.standalone.member, held[w.standalone.member], w.data.keys())
 }
 
 func (w *World) standaloneIsEmpty() error {
-	n, err := w.askInt(w.single.member, "DBSIZE")
+	n, err := w.askInt(w.standalone.member, "DBSIZE")
 	if err != nil {
 		return err
 	}
@@ -275,9 +275,9 @@ func (w *World) standaloneIsEmpty() error {
 
 // closeTools stops the standalone server and deletes the temporary folder.
 func (w *World) closeTools() {
-	if w.single != nil {
-		w.single.hangUp()
-		w.single.Close()
+	if w.standalone != nil {
+		w.standalone.disconnect()
+		w.standalone.Close()
 	}
 	if w.scratch != "" {
 		os.RemoveAll(w.scratch)

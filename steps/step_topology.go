@@ -31,7 +31,7 @@ func (w *World) reportState(subject, state string) error {
 	return w.each(subject, func(m *member) error {
 		info, err := m.info(w.ctx, "CLUSTER", "INFO")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		return w.checkEqual(m.name, "cluster_state "+info["cluster_state"], "cluster_state "+state)
 	})
@@ -45,7 +45,7 @@ func (w *World) markAs(subject, names, state string) error {
 	return w.eachView(subject, func(v *view) error { return w.checkStates(v, names, state) })
 }
 
-// doNotSuspect allows a link to be down, since that alone is no suspicion.
+// doNotSuspect allows a link to be down, since that alone is not a suspicion.
 func (w *World) doNotSuspect(subject, name string) error {
 	return w.eachView(subject, func(v *view) error {
 		state := v.state(name)
@@ -96,7 +96,7 @@ func (w *World) assignSlots(subject, assignments string) error {
 		for _, part := range strings.Split(assignments, ", ") {
 			m := assignment.FindStringSubmatch(part)
 			if m == nil {
-				return nonsense("%q is not of the form 0-1000 to A", part)
+				return invalidStep("%q is not of the form 0-1000 to A", part)
 			}
 			if err := w.checkEqual(v.of.name, m[2]+" owns "+v.slotsOf(m[2]), m[2]+" owns "+m[1]); err != nil {
 				return err
@@ -112,7 +112,7 @@ func (w *World) countSlots(subject string, first int, rest string) error {
 		for _, part := range strings.Split(itoa(first)+" of "+rest, ", ") {
 			count, name, found := strings.Cut(part, " of ")
 			if !found {
-				return nonsense("%q is not of the form 5461 of A", part)
+				return invalidStep("%q is not of the form 5461 of A", part)
 			}
 			l, _ := v.line(name)
 			if err := w.checkEqual(v.of.name, fmt.Sprintf("%d slots of %s", l.SlotCount(), name),

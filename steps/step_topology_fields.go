@@ -9,7 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// Steps about the details of nodes: addresses, host names, flags, health.
+// Steps that check the fields that topology commands and nodes.conf report for a node.
 
 func (w *World) nodeFieldStatements() []sentence {
 	return []sentence{
@@ -20,7 +20,7 @@ func (w *World) nodeFieldStatements() []sentence {
 	}
 }
 
-// reportedBy maps an answer to a function that returns its fields about a node, or nil if the node is missing.
+// reportedBy maps a command to a function that returns its fields about a node, or nil if the node is missing.
 var reportedBy = map[string]func(w *World, on, about *member) (map[string]wireValue, error){
 	"CLUSTER NODES":    (*World).reportedByNodes,
 	"CLUSTER REPLICAS": (*World).reportedByReplicas,
@@ -35,7 +35,7 @@ func (w *World) givesField(where, subject, name, field, want string) error {
 		if !is {
 			return w.check(m.name, false, "no "+field, field+" "+want)
 		}
-		return w.judge(m, value, want)
+		return w.checkReply(m, value, want)
 	})
 }
 
@@ -46,8 +46,8 @@ func (w *World) givesNoField(where, subject, name, field string) error {
 	})
 }
 
-// eachReport calls judge with what every node of a subject reports about a node. A missing node is a failed check.
-func (w *World) eachReport(where, subject, name string, judge func(*member, map[string]wireValue) error) error {
+// eachReport calls check with what every node of a subject reports about a node. A missing node is a failure.
+func (w *World) eachReport(where, subject, name string, check func(*member, map[string]wireValue) error) error {
 	id, err := w.idOnBus(name)
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (w *World) eachReport(where, subject, name string, judge func(*member, map[
 		if fields == nil {
 			return w.check(m.name, false, "nothing about node "+name, "node "+name+" in "+where)
 		}
-		return judge(m, fields)
+		return check(m, fields)
 	})
 }
 
@@ -70,7 +70,7 @@ func bulk(text string) wireValue { return wireValue{Kind: wire.Bulk, Text: text}
 func (w *World) reportedByNodes(on, about *member) (map[string]wireValue, error) {
 	v, err := w.cluster.view(w.ctx, on)
 	if err != nil {
-		return nil, w.silence(on, err)
+		return nil, w.noAnswer(on, err)
 	}
 	l, listed := v.line(about.name)
 	if !listed {
@@ -83,7 +83,7 @@ func (w *World) reportedByNodes(on, about *member) (map[string]wireValue, error)
 func (w *World) reportedByReplicas(on, about *member) (map[string]wireValue, error) {
 	v, err := w.cluster.view(w.ctx, on)
 	if err != nil {
-		return nil, w.silence(on, err)
+		return nil, w.noAnswer(on, err)
 	}
 	l, _ := v.line(about.name)
 	value, err := w.ask(on, "CLUSTER", "REPLICAS", l.PrimaryID)
@@ -123,8 +123,8 @@ func fieldsOf(l wire.NodeLine) map[string]wireValue {
 }
 
 func (w *World) reportedByConf(on, about *member) (map[string]wireValue, error) {
-	reader, able := on.Node.(target.ConfReader)
-	if !able {
+	reader, ok := on.Node.(target.ConfReader)
+	if !ok {
 		return nil, &unsupported{"the target cannot read a node's nodes.conf"}
 	}
 	conf, err := reader.NodesConf()

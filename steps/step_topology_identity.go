@@ -26,15 +26,15 @@ func (w *World) epochStatements() []sentence {
 	}
 }
 
-var idForm = regexp.MustCompile(`^[0-9a-f]{40}$`)
+var idPattern = regexp.MustCompile(`^[0-9a-f]{40}$`)
 
 func (w *World) idsHaveTheForm() error {
 	return w.each("every node", func(m *member) error {
 		id, err := m.askText(w.ctx, "CLUSTER", "MYID")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
-		return w.check(m.name, idForm.MatchString(id), id, "40 lower-case hexadecimal digits")
+		return w.check(m.name, idPattern.MatchString(id), id, "40 lower-case hexadecimal digits")
 	})
 }
 
@@ -63,7 +63,7 @@ func (w *World) keptID(subject string) error {
 	return w.each(subject, func(m *member) error {
 		id, err := m.askText(w.ctx, "CLUSTER", "MYID")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		return w.checkEqual(m.name, id, m.id)
 	})
@@ -73,9 +73,9 @@ func (w *World) changedID(name string) error {
 	return w.each("node "+name, func(m *member) error {
 		id, err := m.askText(w.ctx, "CLUSTER", "MYID")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
-		return w.check(name, idForm.MatchString(id) && id != m.id, id, "another id than "+m.id)
+		return w.check(name, idPattern.MatchString(id) && id != m.id, id, "another id than "+m.id)
 	})
 }
 
@@ -115,12 +115,12 @@ func (w *World) areOfOneShard(names, are string) error {
 	return w.each("nodes "+names, func(m *member) error {
 		id, err := m.askText(w.ctx, "CLUSTER", "MYSHARDID")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		m.shard = id
 		if first == "" {
 			first = id
-			return w.check(m.name, idForm.MatchString(id), id, "40 lower-case hexadecimal digits")
+			return w.check(m.name, idPattern.MatchString(id), id, "40 lower-case hexadecimal digits")
 		}
 		return w.check(m.name, (id == first) == (are == "are"), id,
 			"shard ids that "+are+" the same; the first is "+first)
@@ -134,11 +134,11 @@ func (w *World) isOfSameShard(name string) error {
 		return err
 	}
 	if m.shard == "" {
-		return nonsense("no step has asked for the shard of node %s before", name)
+		return invalidStep("no step has asked for the shard of node %s before", name)
 	}
 	id, err := m.askText(w.ctx, "CLUSTER", "MYSHARDID")
 	if err != nil {
-		return w.silence(m, err)
+		return w.noAnswer(m, err)
 	}
 	return w.check(name, id == m.shard, "shard id "+id, "shard id "+m.shard+", as before")
 }

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// Steps about the exact form of a node's line in CLUSTER NODES and nodes.conf.
+// Steps that check a node's line in CLUSTER NODES: its format, flags and times.
 
 func (w *World) nodeLineStatements() []sentence {
 	return []sentence{
-		{`CLUSTER NODES on ` + who + ` writes the (address|flags) of node ` + one + ` as "([^"]*)"`, w.writesField},
+		{`CLUSTER NODES on ` + who + ` writes the (address|flags) of node ` + one + ` as "([^"]*)"`, w.nodeLineFieldIs},
 		{who + ` suspects no node before its ping is a node timeout old`, w.suspectsNoSooner},
 		{`every line of CLUSTER NODES has the form id, address, flags, primary, ping, pong, epoch, link, slots`,
 			w.linesHaveTheForm},
@@ -24,7 +24,7 @@ func (w *World) nodeLineStatements() []sentence {
 	}
 }
 
-func (w *World) writesField(subject, field, name, want string) error {
+func (w *World) nodeLineFieldIs(subject, field, name, want string) error {
 	id, err := w.idOnBus(name)
 	if err != nil {
 		return err
@@ -35,7 +35,7 @@ func (w *World) writesField(subject, field, name, want string) error {
 	return w.each(subject, func(m *member) error {
 		text, err := m.askText(w.ctx, "CLUSTER", "NODES")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		got := "no line of node " + name
 		for line := range strings.Lines(text) {
@@ -50,7 +50,7 @@ func (w *World) writesField(subject, field, name, want string) error {
 	})
 }
 
-// suspectsNoSooner compares the time of each unanswered ping with the present. A slow machine only makes a ping older.
+// suspectsNoSooner checks the age of the unanswered ping of each suspected node. A slow machine only makes it older.
 func (w *World) suspectsNoSooner(subject string) error {
 	least := w.nodeTimeout * 9 / 10 // servers cache their clocks
 	return w.eachView(subject, func(v *view) error {
@@ -72,7 +72,7 @@ func (w *World) linesHaveTheForm() error {
 	return w.each("every running node", func(m *member) error {
 		text, err := m.askText(w.ctx, "CLUSTER", "NODES")
 		if err != nil {
-			return w.silence(m, err)
+			return w.noAnswer(m, err)
 		}
 		for _, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
 			if err := w.check(m.name, nodeLine.MatchString(line), line,

@@ -23,14 +23,14 @@ func (w *World) describeEachOther() error {
 func (w *World) othersAgree(views []*view) error {
 	for _, v := range views {
 		for _, other := range views {
-			if v == other || !v.knows(other) || !other.knows(v) {
+			if v == other || !v.isConnectedTo(other) || !other.isConnectedTo(v) {
 				continue
 			}
 			name, own := other.of.name, other.own()
-			told, _ := v.line(name)
-			got, want := name+" is a "+v.described(told, own), name+" is a "+other.described(own, told)
-			if told.HasFlag("master") && told.ConfigEpoch < own.ConfigEpoch {
-				got += fmt.Sprintf(", config epoch %d", told.ConfigEpoch)
+			listed, _ := v.line(name)
+			got, want := name+" is a "+v.described(listed, own), name+" is a "+other.described(own, listed)
+			if listed.HasFlag("master") && listed.ConfigEpoch < own.ConfigEpoch {
+				got += fmt.Sprintf(", config epoch %d", listed.ConfigEpoch)
 				want += fmt.Sprintf(", config epoch %d", own.ConfigEpoch)
 			}
 			if err := w.checkEqual(v.of.name, got, want); err != nil {
@@ -41,8 +41,8 @@ func (w *World) othersAgree(views []*view) error {
 	return nil
 }
 
-// described returns what a line says about a node that its other line must say too. A node may not know its own host,
-// or may have forgotten the primary of a replica. With TLS, the port depends on the client that asks.
+// described formats the fields that two lines about the same node must agree on. A node may not know its own host, or
+// may have forgotten the primary of a replica. With TLS, the port depends on the client's connection.
 func (v *view) described(l, other wire.NodeLine) string {
 	text := v.role(v.c.nameOf(l.ID)) + " at "
 	if l.HasFlag("slave") && (l.PrimaryID == "" || other.PrimaryID == "") {

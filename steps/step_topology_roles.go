@@ -12,7 +12,7 @@ func (w *World) roleStatements() []sentence {
 		{who + ` lists? ` + one + ` as a primary`, w.listAsPrimary},
 		{`nodes? ` + list + ` (?:are|is|stays?) (?:a replica|replicas)`, w.areReplicas},
 		{`exactly one of ` + list + ` is a primary on ` + who, w.exactlyOneIsPrimary},
-		{`the one of ` + list + ` with the least id is a replica of ` + one, w.leastFollows},
+		{`the one of ` + list + ` with the least id is a replica of ` + one, w.leastIDIsReplica},
 		{`the other of ` + list + ` is its replica on ` + who, w.otherIsItsReplica},
 	}
 }
@@ -44,7 +44,7 @@ func (w *World) exactlyOneIsPrimary(names, subject string) error {
 	})
 }
 
-func (w *World) leastFollows(names, primary string) error {
+func (w *World) leastIDIsReplica(names, primary string) error {
 	members, err := w.nodes(names)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func (w *World) otherIsItsReplica(names, subject string) error {
 					fmt.Sprintf("%s is replica of %s", name, primaries[0]))
 			}
 		}
-		return nonsense("%s is only one node", names)
+		return invalidStep("%s is only one node", names)
 	})
 }
 

@@ -168,7 +168,7 @@ func (s *suite) end(w *World, chosen *catalogue.Scenario, err error) {
 		broken = w.invariants()
 	}
 	rewritten := slices.Contains(chosen.Needs, "config-file") // the next restart would read what CONFIG REWRITE wrote
-	w.restored = w.restored && broken == nil && !rewritten
+	w.reusable = w.reusable && broken == nil && !rewritten
 	var views []reports.NodeView
 	if (err != nil || broken != nil) && w.cluster != nil {
 		views = w.cluster.evidence()
@@ -191,7 +191,7 @@ type progress struct {
 
 // newProgress reports which targets have joined.
 func newProgress(o *Options, candidates []*candidate, cases int) *progress {
-	p := &progress{tell: o.tell}
+	p := &progress{tell: o.notify}
 	for _, c := range candidates {
 		if c.report.Joined {
 			p.total += cases

@@ -17,27 +17,27 @@ import (
 // abilities maps the names of @needs: tags to functions that check a started node. Each returns what is missing, or "".
 func abilities() map[string]func(context.Context, target.Node) string {
 	return map[string]func(context.Context, target.Node) string{
-		"kill":            able[target.Killer]("kill a node"),
-		"stop":            able[target.Stopper]("stop a node"),
-		"restart":         able[target.Restarter]("restart a node"),
-		"pause":           able[target.Pauser]("pause a node"),
-		"wipe":            able[target.Wiper]("take away a node's files"),
-		"log":             able[target.LogReader]("read a node's log"),
-		"nodes-conf":      able[target.ConfReader]("read a node's nodes.conf"),
-		"nodes-conf-edit": able[target.ConfWriter]("write a node's nodes.conf"),
-		"config":          ableToConfigure,
-		"config-file":     startedWithFile,
+		"kill":            requires[target.Killer]("kill a node"),
+		"stop":            requires[target.Stopper]("stop a node"),
+		"restart":         requires[target.Restarter]("restart a node"),
+		"pause":           requires[target.Pauser]("pause a node"),
+		"wipe":            requires[target.Wiper]("take away a node's files"),
+		"log":             requires[target.LogReader]("read a node's log"),
+		"nodes-conf":      requires[target.ConfReader]("read a node's nodes.conf"),
+		"nodes-conf-edit": requires[target.ConfWriter]("write a node's nodes.conf"),
+		"config":          configMissing,
+		"config-file":     configFileMissing,
 		"debug":           debugMissing,
 		"redis-cli":       redisCLIMissing,
 		"exporter":        exporterMissing,
 		"controller":      controllerMissing,
-		"puppet":          seenAtStart,
-		"outsider":        seenAtStart,
-		"proxy":           seenAtStart,
-		"tls":             seenAtStart,
-		"bus-port":        seenAtStart,
-		"append-only":     seenAtStart,
-		"full-disk":       able[target.DiskFiller]("fill a node's disk"),
+		"puppet":          checkedAtStart,
+		"outsider":        checkedAtStart,
+		"proxy":           checkedAtStart,
+		"tls":             checkedAtStart,
+		"bus-port":        checkedAtStart,
+		"append-only":     checkedAtStart,
+		"full-disk":       requires[target.DiskFiller]("fill a node's disk"),
 		atomicMoves:       atomicMissing,
 		replicateNoOne:    replicateNoOneMissing,
 		clusterScan:       commandMissing(clusterScan),
@@ -45,19 +45,19 @@ func abilities() map[string]func(context.Context, target.Node) string {
 	}
 }
 
-// seenAtStart is for abilities that only show when nodes are started: see trials.
-func seenAtStart(context.Context, target.Node) string { return "" }
+// checkedAtStart stands for the abilities that startupChecks finds by starting nodes.
+func checkedAtStart(context.Context, target.Node) string { return "" }
 
-// trial is a topology with a special demand, and the abilities that a target has if it can start such nodes.
-type trial struct {
+// startupCheck is a topology with a special requirement, and the abilities of a target that can start it.
+type startupCheck struct {
 	topology  target.Topology
 	abilities []string
 	secured   bool                                      // the node speaks TLS and has a password
 	lacks     func(context.Context, target.Node) string // what a started node lacks, or ""; nil: nothing
 }
 
-func trials() []trial {
-	return []trial{
+func startupChecks() []startupCheck {
+	return []startupCheck{
 		{topology: target.Topology{Neighbours: true}, abilities: []string{"puppet", "outsider", "proxy"}},
 		{topology: target.Topology{OwnDisks: true}, abilities: []string{"full-disk"}},
 		{topology: target.Topology{BusElsewhere: true}, abilities: []string{"bus-port"}},
@@ -66,8 +66,8 @@ func trials() []trial {
 	}
 }
 
-// start starts a node with the demand and stops it.
-func (t trial) start(ctx context.Context, of target.Target) error {
+// start starts a node with the topology and stops it.
+func (t startupCheck) start(ctx context.Context, of target.Target) error {
 	if t.secured {
 		kit, err := secure.NewKit(secure.Means{TLS: true, Auth: true})
 		if err != nil {
@@ -88,14 +88,14 @@ func (t trial) start(ctx context.Context, of target.Target) error {
 	return errors.Join(err, cluster.Close())
 }
 
-// missingAtStart starts a node with each demand and returns the missing abilities with the reason. The target has
-// started without demands before, so a failure here means that it cannot meet the demand.
+// missingAtStart runs all startupChecks and returns the missing abilities with the reason. The target has started a
+// plain node before, so a failure here is due to the special requirement.
 func missingAtStart(ctx context.Context, t target.Target, options map[string]string) map[string]string {
-	all := trials()
+	all := startupChecks()
 	errs := make([]error, len(all))
 	var trying sync.WaitGroup
 	for i, try := range all {
-		try.topology.Nodes, try.topology.Options = 1, joined(options, try.topology.Options)
+		try.topology.Nodes, try.topology.Options = 1, mergeOptions(options, try.topology.Options)
 		trying.Go(func() {
 			errs[i] = try.start(ctx, t)
 		})
@@ -117,8 +117,8 @@ func missingAtStart(ctx context.Context, t target.Target, options map[string]str
 	return missing
 }
 
-// able checks that the node implements an interface.
-func able[A any](what string) func(context.Context, target.Node) string {
+// requires returns a check that the node implements the interface A.
+func requires[A any](what string) func(context.Context, target.Node) string {
 	return func(_ context.Context, n target.Node) string {
 		if _, ok := n.(A); !ok {
 			return "the target cannot " + what
@@ -127,8 +127,8 @@ func able[A any](what string) func(context.Context, target.Node) string {
 	}
 }
 
-// ableToConfigure checks that CONFIG GET returns an option that every cluster node has.
-func ableToConfigure(ctx context.Context, n target.Node) string {
+// configMissing checks that CONFIG GET returns an option that every cluster node has.
+func configMissing(ctx context.Context, n target.Node) string {
 	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", target.NodeTimeoutOption)
 	if err != nil {
 		return "CONFIG GET was not answered: " + err.Error()
@@ -161,8 +161,8 @@ func debugMissing(ctx context.Context, n target.Node) string {
 	return ""
 }
 
-// startedWithFile checks that the node has a configuration file, which CONFIG REWRITE needs.
-func startedWithFile(ctx context.Context, n target.Node) string {
+// configFileMissing checks that the node has a configuration file, which CONFIG REWRITE needs.
+func configFileMissing(ctx context.Context, n target.Node) string {
 	reply, err := target.Ask(ctx, n.Addr(), "INFO", "server")
 	if err != nil {
 		return "INFO server was not answered: " + err.Error()
@@ -173,14 +173,14 @@ func startedWithFile(ctx context.Context, n target.Node) string {
 	return ""
 }
 
-// lacks returns the missing abilities that are due to the target, not to this machine.
-func lacks(missing map[string]string) map[string]string {
+// missingInTarget returns the missing abilities that are due to the target, not to this machine.
+func missingInTarget(missing map[string]string) map[string]string {
 	own := maps.Clone(missing)
 	maps.DeleteFunc(own, func(name, _ string) bool { return reports.OfMachine(name) })
 	return own
 }
 
-// Abilities that came with a release. Earlier servers do not claim them, so they lack nothing.
+// Abilities that a release introduced. Their absence in an older server is not a fault.
 const (
 	atomicMoves    = "atomic-moves"
 	atomicSince    = "8.4"
@@ -218,8 +218,8 @@ func hasCommand(ctx context.Context, n target.Node, name string) bool {
 	return err == nil && len(reply.Items) == 1 && len(reply.Items[0].Items) > 0
 }
 
-// missingOf returns the abilities that a node lacks, with the reason.
-func missingOf(ctx context.Context, n target.Node) map[string]string {
+// missingAbilities returns the abilities that a node lacks, with the reason.
+func missingAbilities(ctx context.Context, n target.Node) map[string]string {
 	missing := map[string]string{}
 	for name, lacks := range abilities() {
 		if reason := lacks(ctx, n); reason != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 )
 
-// A server under development lacks commands. If the suite itself needs a missing command to form a cluster, the
+// A server under development lacks commands. If the harness itself needs a missing command to form a cluster, the
 // scenario is unsupported; if a scenario sends it, the scenario fails. Both name the command, so that reports can group
 // scenarios by the command they wait for.
 

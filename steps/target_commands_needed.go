@@ -9,9 +9,9 @@ import (
 
 // request is a request in the text of a scenario.
 type request struct {
-	words  []string
-	wanted string // the error that the scenario expects, or ""
-	raw    bool   // written as bytes; only the command's name is read
+	words         []string
+	expectedError string // the error that the scenario expects, or ""
+	raw           bool   // written as bytes; only the command's name is read
 }
 
 // malformedRequest matches expected errors about a malformed request. Servers under development answer such a request
@@ -19,23 +19,24 @@ type request struct {
 var malformedRequest = regexp.MustCompile(
 	`(?i)\b(unknown|wrong number|syntax|invalid|not an integer|out of range)\b|begins with "ERR"$`)
 
-// shows reports whether the answer to the request tells if the server has the command.
-func (r request) shows() bool { return !r.raw && !malformedRequest.MatchString(r.wanted) }
+// revealsSupport reports whether the reply to the request shows if the server has the command.
+func (r request) revealsSupport() bool {
+	return !r.raw && !malformedRequest.MatchString(r.expectedError)
+}
 
-// The places of requests in steps: in quotes, in the first column of a table, or as the command whose answer a step
-// checks.
+// Requests appear in steps in quotes, in the first column of a table, or as the command whose reply a step checks.
 var (
 	quotedRequest = regexp.MustCompile(`(?:sends |^\w+ )"([^"]+)" (?:sent )?to node \S+(?: gives (.*))?`)
 	tableRequest  = regexp.MustCompile(
 		`(?m)^\| (.+?) \| ((?:an? )?(?:error|simple|bulk|integer|array|null|map|push)\b.*) \|$`)
-	lookedAt = regexp.MustCompile(
+	checkedCommand = regexp.MustCompile(
 		`^\w+ (?:within \d+ node timeouts? |for \d+ node timeouts? )?(CLUSTER (?:NODES|SLOTS|SHARDS|INFO|MYID)|CLUSTER KEYSLOT|INFO)\b`)
-	rawRequest   = regexp.MustCompile(`\*\d+\\r\\n\$\d+\\r\\n(\w+)\\r\\n`)
-	looksAtNodes = regexp.MustCompile(
+	rawRequest         = regexp.MustCompile(`\*\d+\\r\\n\$\d+\\r\\n(\w+)\\r\\n`)
+	checksClusterNodes = regexp.MustCompile(
 		`\bnodes? [A-Z]\d?(, [A-Z]\d?)* (assigns?|lists?|knows?|marks?|names?) |^\w+ every (node (marks|lists|names|assigns)|line of CLUSTER NODES)`)
 )
 
-// implied lists steps that make the suite send a request which they do not name.
+// implied lists the steps that send a request without naming it.
 var implied = []struct {
 	sentence *regexp.Regexp
 	request  string
@@ -52,8 +53,8 @@ var implied = []struct {
 func requestsOf(s *catalogue.Scenario) []request {
 	var all []request
 	add := func(text, reply string) {
-		if args, err := words(placeholder.ReplaceAllString(text, "1")); err == nil {
-			all = append(all, request{words: args, wanted: reply})
+		if args, err := splitCommand(placeholder.ReplaceAllString(text, "1")); err == nil {
+			all = append(all, request{words: args, expectedError: reply})
 		}
 	}
 	errorIn := func(replies ...string) string {
@@ -79,10 +80,10 @@ func requestsOf(s *catalogue.Scenario) []request {
 		if m := rawRequest.FindStringSubmatch(step); m != nil {
 			all = append(all, request{words: []string{m[1]}, raw: true})
 		}
-		if m := lookedAt.FindStringSubmatch(step); m != nil {
+		if m := checkedCommand.FindStringSubmatch(step); m != nil {
 			add(strings.Replace(m[1], "KEYSLOT", "KEYSLOT key", 1), "")
 		}
-		if looksAtNodes.MatchString(step) {
+		if checksClusterNodes.MatchString(step) {
 			add("CLUSTER NODES", "")
 		}
 		for _, i := range implied {

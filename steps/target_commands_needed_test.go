@@ -68,7 +68,7 @@ func TestRequestsOfAScenario(t *testing.T) {
 	var got []string
 	for _, r := range requestsOf(s) {
 		name := commandName(r.words)
-		if !r.shows() {
+		if !r.revealsSupport() {
 			name += "!"
 		}
 		got = append(got, name)

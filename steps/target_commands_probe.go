@@ -14,17 +14,16 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// This file asks a server once which of the needed commands it has. Scenarios that need a missing one are not tried, so
-// the author of a server gets the result after a second and not after a minute.
+// This file checks once which of the needed commands a server has. Scenarios that need a missing one are skipped, so
+// that the result comes after a second instead of a minute.
 
 const meetCommand = "CLUSTER MEET"
 
-// meetLimit is how long a node may take to list another after CLUSTER MEET. Servers list it at once, before it has
-// answered.
+// meetLimit is how long a node may take to list another after CLUSTER MEET. Servers list it before it has answered.
 const meetLimit = 3 * time.Second
 
-// tryMeeting lets two nodes meet. If CLUSTER MEET answers OK without any effect, no cluster can form, and the suite
-// need not wait for one.
+// tryMeeting introduces two nodes to each other. If CLUSTER MEET answers OK but has no effect, no cluster can form, and
+// the harness need not wait for one.
 func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (err error) {
 	started, err := startNodes(ctx, c.target, target.Topology{Nodes: 2, Options: options})
 	if err != nil {
@@ -37,7 +36,7 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 	if _, err := target.Ask(ctx, b.Addr(), "CLUSTER", "NODES"); err != nil {
 		return err
 	}
-	said, err := target.Ask(ctx, a.Addr(), other.meetArgs()...)
+	reply, err := target.Ask(ctx, a.Addr(), other.meetArgs()...)
 	for began := time.Now(); err == nil; {
 		var list wireValue
 		if list, err = target.Ask(ctx, a.Addr(), "CLUSTER", "NODES"); strings.Count(strings.TrimSpace(list.Text),
@@ -45,7 +44,7 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 			return nil
 		}
 		if time.Since(began) > meetLimit {
-			c.absent[meetCommand] = fmt.Sprintf("%s, and the node still lists itself alone", said.Brief())
+			c.missingCommands[meetCommand] = fmt.Sprintf("%s, and the node still lists itself alone", reply.Brief())
 			return nil
 		}
 		select {
@@ -57,8 +56,8 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 	return nil // forming a cluster will report the error
 }
 
-// formingCommands returns requests for the commands that the suite forms clusters with. They do no harm on a node that
-// is discarded afterwards.
+// formingCommands returns a request for each command that forms clusters. They are harmless on a node that is discarded
+// afterwards.
 func formingCommands(n target.Node) [][]string {
 	host, port, _ := net.SplitHostPort(n.Addr())
 	return [][]string{
@@ -68,8 +67,7 @@ func formingCommands(n target.Node) [][]string {
 	}
 }
 
-// neverProbed matches commands that are not sent just to find out whether they exist: they block, or change the node's
-// role.
+// neverProbed matches the commands that are unsafe to probe: they block, or change the node's role.
 var neverProbed = regexp.MustCompile(
 	`^(SHUTDOWN|DEBUG( .*)?|QUIT|MONITOR|P?SYNC|REPLICAOF|SLAVEOF|WAIT|WAITAOF|B[LRZ].*|XREAD|` +
 		`CLIENT .*|CONFIG (SET|REWRITE)|CLUSTER (MEET|FAILOVER|REPLICATE)|MIGRATE)$`)
@@ -80,7 +78,7 @@ func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Ca
 	asked := formingCommands(n)
 	for _, s := range chosen {
 		for _, r := range requestsOf(s) {
-			if r.shows() && !neverProbed.MatchString(commandName(r.words)) {
+			if r.revealsSupport() && !neverProbed.MatchString(commandName(r.words)) {
 				asked = append(asked, r.words)
 			}
 		}
@@ -104,14 +102,14 @@ func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Ca
 	return absent, nil
 }
 
-// waitsFor returns the first command that a scenario needs and the target lacks, or "".
-func (c *candidate) waitsFor(s *catalogue.Scenario) string {
-	if len(c.absent) == 0 {
+// missingCommandFor returns the first command that a scenario needs and the target lacks, or "".
+func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
+	if len(c.missingCommands) == 0 {
 		return ""
 	}
-	needed := toForm(s, c.given)
+	needed := commandsToForm(s, c.static)
 	for _, r := range requestsOf(s) {
-		if !unknownCommand.MatchString(r.wanted) {
+		if !unknownCommand.MatchString(r.expectedError) {
 			needed = append(needed, commandName(r.words))
 		}
 	}
@@ -121,7 +119,7 @@ func (c *candidate) waitsFor(s *catalogue.Scenario) string {
 		}
 	}
 	for _, command := range needed {
-		if c.absent[command] != "" {
+		if c.missingCommands[command] != "" {
 			return command
 		}
 	}
@@ -137,19 +135,19 @@ func taggedCommand(name string) string {
 	return name
 }
 
-// toForm returns the commands that the scenario's cluster needs, in a sensible order for implementing them. Nodes that
-// are given their topology need only CLUSTER MEET, and only for scenarios that change the cluster.
-func toForm(s *catalogue.Scenario, given bool) []string {
+// commandsToForm returns the commands that the scenario's cluster needs, in a sensible order for implementing them.
+// Nodes that are given their topology need only CLUSTER MEET, and only for scenarios that change the cluster.
+func commandsToForm(s *catalogue.Scenario, static bool) []string {
 	var all []string
-	if s.Shape.Strangers == 0 && !s.Shape.Alone && !given {
+	if s.Shape.Strangers == 0 && !s.Shape.Alone && !static {
 		all = append(all, "CLUSTER NODES", "CLUSTER ADDSLOTS")
 	}
 	needs := s.Means()
-	if s.Shape.Nodes() > 1 && (!given || slices.Contains(needs, "bus") || slices.Contains(needs, "failures")) ||
+	if s.Shape.Nodes() > 1 && (!static || slices.Contains(needs, "bus") || slices.Contains(needs, "failures")) ||
 		s.Shape.Demands != (catalogue.Demands{}) {
 		all = append(all, meetCommand)
 	}
-	if s.Shape.Replicas > 0 && !given {
+	if s.Shape.Replicas > 0 && !static {
 		all = append(all, "CLUSTER REPLICATE")
 	}
 	return all

@@ -16,27 +16,27 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// candidate is a target that is being examined for the run.
+// candidate is a target with all that the harness has found out about it.
 type candidate struct {
-	target      target.Target
-	report      reports.Target
-	profile     *catalogue.Profile // its server's differences; nil: none are known
-	level       string             // the Redis version it is compatible with, for @since: tags, or ""
-	missing     map[string]string  // abilities it lacks, with the reason
-	absent      map[string]string  // missing commands, with its replies
-	given       bool               // its nodes are given their topology
-	exists      bool               // the suite did not start it
-	nodeTimeout time.Duration
+	target          target.Target
+	report          reports.Target
+	profile         *catalogue.Profile // its server's differences; nil: none are known
+	level           string             // the Redis version it is compatible with, for @since: tags, or ""
+	missing         map[string]string  // abilities it lacks, with the reason
+	missingCommands map[string]string  // missing commands, with its replies
+	static          bool               // its nodes get their topology when they start
+	exists          bool               // the harness did not start it
+	nodeTimeout     time.Duration
 }
 
-// joinLimit bounds the examination of a target. It is long because an image may have to be downloaded.
-const joinLimit = 5 * time.Minute
+// examineLimit bounds the examination of a target. It is long because an image may have to be downloaded.
+const examineLimit = 5 * time.Minute
 
-// join finds out what a target is and can do, and checks that it is able to fail.
-func join(ctx context.Context, t target.Target, o *Options, p plan) *candidate {
+// examineTarget finds out which server a target is and what it supports, and checks that it can fail a check.
+func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *candidate {
 	c := &candidate{target: t,
 		report: reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(), Required: o.Require}}
-	ctx, cancel := context.WithTimeout(target.Reaching(ctx, t), joinLimit)
+	ctx, cancel := context.WithTimeout(target.Reaching(ctx, t), examineLimit)
 	defer cancel()
 	err := c.examine(ctx, o, p)
 	var unavailable *target.Unavailable
@@ -73,35 +73,35 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	} else if err := target.Refusal(node.Addr(), reply); err != nil {
 		return err
 	}
-	if err := provesItCanFail(ctx, node); err != nil {
+	if err := checkCanFail(ctx, node); err != nil {
 		return err
 	}
 	if !c.exists {
-		if err := servesConcurrentClients(ctx, node); err != nil {
+		if err := checkConcurrentClients(ctx, node); err != nil {
 			return err
 		}
-		c.given = target.IsGiven(cluster)
-		if c.absent, err = findMissingCommands(ctx, node, p.chosen); err != nil {
+		c.static = target.IsGiven(cluster)
+		if c.missingCommands, err = findMissingCommands(ctx, node, p.chosen); err != nil {
 			return err
 		}
-		if c.absent[meetCommand] == "" &&
+		if c.missingCommands[meetCommand] == "" &&
 			slices.ContainsFunc(p.chosen,
-				func(s *catalogue.Scenario) bool { return slices.Contains(toForm(s, c.given), meetCommand) }) {
+				func(s *catalogue.Scenario) bool { return slices.Contains(commandsToForm(s, c.static), meetCommand) }) {
 			if err := c.tryMeeting(ctx, options); err != nil {
 				return err
 			}
 		}
 	}
-	c.missing = missingOf(ctx, node)
+	c.missing = missingAbilities(ctx, node)
 	if slices.ContainsFunc(p.chosen, func(s *catalogue.Scenario) bool {
-		return s.Shape.Demands != (catalogue.Demands{}) && c.waitsFor(s) == ""
+		return s.Shape.Demands != (catalogue.Demands{}) && c.missingCommandFor(s) == ""
 	}) {
 		maps.Copy(c.missing, missingAtStart(ctx, c.target, options))
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	c.report.Lacks = lacks(c.missing)
+	c.report.Lacks = missingInTarget(c.missing)
 	if c.nodeTimeout = o.nodeTimeout(c.report.Kind); !c.exists || !o.Destructive {
 		c.nodeTimeout = nodeTimeoutOf(ctx, node, c.nodeTimeout)
 	}
@@ -114,11 +114,11 @@ func (c *candidate) describe(
 	ctx context.Context, node target.Node, forced string, known catalogue.Profiles,
 ) (err error) {
 	var d target.Description
-	if digester, able := c.target.(target.Digester); able {
+	if digester, ok := c.target.(target.Digester); ok {
 		if d, err = target.DescribeNode(ctx, node.Addr()); err == nil {
 			d.Digest, err = digester.Digest()
 		}
-	} else if describer, able := c.target.(target.Describer); able {
+	} else if describer, ok := c.target.(target.Describer); ok {
 		d, err = describer.Describe(ctx)
 	} else {
 		d, err = target.DescribeNode(ctx, node.Addr())
@@ -139,16 +139,16 @@ func (c *candidate) describe(
 	return nil
 }
 
-// provesItCanFail checks that an unknown command gives an error, and that the suite notices a wrong reply. A target
+// checkCanFail checks that an unknown command gives an error, and that the harness notices a wrong reply. A target
 // that accepts everything would pass too many scenarios.
-func provesItCanFail(ctx context.Context, n target.Node) error {
+func checkCanFail(ctx context.Context, n target.Node) error {
 	unknown := "CLUSTERSPEC-" + rand.Text() // random, so that no server can know it
 	reply, err := target.Ask(ctx, n.Addr(), unknown)
 	if err != nil {
 		return target.Unanswered(err)
 	}
 	if !reply.IsError() {
-		return fmt.Errorf("the target cannot be judged: an unknown command was answered by %s and not by an error",
+		return fmt.Errorf("the target cannot be tested: an unknown command was answered by %s and not by an error",
 			reply.Brief())
 	}
 	wrong, err := parseExpectation(`simple "PONG"`)
@@ -162,18 +162,18 @@ func provesItCanFail(ctx context.Context, n target.Node) error {
 	return nil
 }
 
-// servesConcurrentClients checks that a client gets an answer while another is connected. Simple servers often accept
+// checkConcurrentClients checks that a client gets an answer while another is connected. Simple servers often accept
 // the next client only after the last one has left, and all scenarios would just report timeouts. The check is
 // repeated, because a server may be late for another reason.
-func servesConcurrentClients(ctx context.Context, n target.Node) error {
+func checkConcurrentClients(ctx context.Context, n target.Node) error {
 	const tries = 3
 	for range tries {
 		first, err := wire.Dial(ctx, n.Addr())
 		if err != nil {
 			return err
 		}
-		patience, cancel := context.WithTimeout(ctx, lookLimit)
-		_, err = first.Do(patience, "PING")
+		bounded, cancel := context.WithTimeout(ctx, askLimit)
+		_, err = first.Do(bounded, "PING")
 		cancel()
 		if err == nil {
 			_, err = target.Ask(ctx, n.Addr(), "PING")
@@ -186,21 +186,21 @@ func servesConcurrentClients(ctx context.Context, n target.Node) error {
 			return err
 		}
 	}
-	return errors.New("it serves one client at a time: as long as one is connected, the next gets no answer to PING. " +
-		"A cluster has many clients, so each connection wants a thread of its own, or all of them one loop")
+	return errors.New("it serves one client at a time: while one is connected, the next gets no reply to PING. " +
+		"A cluster has many clients: use a thread per connection or an event loop")
 }
 
-// joinAll examines all targets at the same time.
-func joinAll(ctx context.Context, o *Options, p plan) []*candidate {
+// examineAll examines all targets at the same time.
+func examineAll(ctx context.Context, o *Options, p plan) []*candidate {
 	candidates := make([]*candidate, len(o.Targets))
 	var joining sync.WaitGroup
 	for i, t := range o.Targets {
 		joining.Go(func() {
 			noticing := target.WithNotice(ctx, func(text string) {
-				o.tell(reports.Event{Waiting: &reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(),
+				o.notify(reports.Event{Waiting: &reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(),
 					Reason: text}})
 			})
-			candidates[i] = join(noticing, t, o, p)
+			candidates[i] = examineTarget(noticing, t, o, p)
 			candidates[i].report.Named = !o.Proposed
 			if i < len(o.Names) && o.Names[i] != "" {
 				candidates[i].report.Name, candidates[i].report.Label = o.Names[i], o.Names[i]

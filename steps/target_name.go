@@ -18,7 +18,7 @@ func nameOf(t target.Target, d reports.Target) string {
 	return strings.TrimSpace(programOf(strings.TrimPrefix(t.Spec(), "exec:")) + " " + d.Version)
 }
 
-// runners matches programs that start another program, which is the one that matters.
+// runners matches interpreters and wrappers, whose argument is the real program.
 var runners = regexp.MustCompile(
 	`^(env|nohup|nice|sh|bash|java|node|deno|bun|php|ruby|perl|lua|python[0-9.]*|pypy[0-9.]*)$`)
 

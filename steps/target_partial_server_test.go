@@ -191,7 +191,7 @@ func TestClusterWithoutMyID(t *testing.T) {
 	}
 	defer started.Close()
 	alone := catalogue.Shape{Primaries: 1}
-	if c, err := adoptAsGuest(t.Context(), started, alone, 0, true); err != nil || c.members[0].id != server.id {
+	if c, err := adoptShared(t.Context(), started, alone, 0, true); err != nil || c.members[0].id != server.id {
 		t.Errorf("as a guest: %v", err)
 	}
 	if c, err := adopt(t.Context(), started, alone); err == nil || !strings.Contains(err.Error(), "CLUSTER INFO") {
@@ -214,7 +214,9 @@ func TestRecordingOfNodesThatDoNotForm(t *testing.T) {
 	if kept == nil || len(kept.Nodes) != 1 || kept.Nodes[0].Addr == "" {
 		t.Fatalf("%+v", kept)
 	}
-	if !slices.ContainsFunc(kept.Wire, func(s Spoken) bool { return strings.HasPrefix(s.Reply.Text, "CLUSTERDOWN") }) {
+	if !slices.ContainsFunc(kept.Wire, func(s RecordedExchange) bool {
+		return strings.HasPrefix(s.Reply.Text, "CLUSTERDOWN")
+	}) {
 		t.Errorf("the reply that kept it from forming is not among %d", len(kept.Wire))
 	}
 }

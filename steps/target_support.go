@@ -13,56 +13,59 @@ import (
 // cannotRun returns a verdict and the reason if a scenario cannot run on the target, otherwise "".
 func (c *candidate) cannotRun(s *catalogue.Scenario, o *Options) (reports.Verdict, string) {
 	if s.Since != "" && c.level != "" && catalogue.CompareVersions(c.level, s.Since) < 0 {
-		return reports.Unsupported, fmt.Sprintf("it is like Redis %s, and this is asked for since %s", c.level, s.Since)
+		return reports.Unsupported, fmt.Sprintf("requires Redis %s; the server is compatible with %s", s.Since, c.level)
 	}
 	if absent, _ := c.profile.For(s.ID); absent != "" {
 		return reports.Unsupported, absent
 	}
-	if command := c.waitsFor(s); command != "" && !c.isTooOld(s) {
-		return o.lacking(), reports.NotThere(command, "it was answered by "+c.absent[command])
+	if command := c.missingCommandFor(s); command != "" && !c.isTooOld(s) {
+		return o.lackVerdict(), reports.NotThere(command, "it was answered by "+c.missingCommands[command])
 	}
 	for _, need := range s.Needs {
-		if reason := c.rulesOut(need); reason != "" {
+		if reason := c.whyImpossible(need); reason != "" {
 			return reports.Unsupported, reason
 		}
 	}
 	for _, need := range s.Needs {
 		if reason := cmp.Or(c.missing[need], missingLibrary(need)); reason != "" {
-			return o.lacking(), reason
+			return o.lackVerdict(), reason
 		}
 	}
 	if needed := neededPermission(s); c.exists && needed > o.permission() {
-		return o.lacking(), "the suite did not start this cluster, and the scenario would change it; " + needed.flag()
+		return o.lackVerdict(),
+			"the suite did not start this cluster, and the scenario would change it; " + needed.flag()
 	}
 	return "", ""
 }
 
-// isTooOld reports whether the target is a release from before an ability that the scenario needs.
+// isTooOld reports whether the target's release is older than an ability that the scenario needs.
 func (c *candidate) isTooOld(s *catalogue.Scenario) bool {
 	return c.level != "" && slices.ContainsFunc(s.Needs, func(need string) bool {
 		return abilitySince[need] != "" && c.missing[need] != ""
 	})
 }
 
-// rulesOut says why the chosen target can never have an ability, whatever is installed on the machine. --require does
-// not turn this into a failure.
-func (c *candidate) rulesOut(need string) string {
-	atStart := slices.ContainsFunc(trials(), func(t trial) bool { return slices.Contains(t.abilities, need) })
+// whyImpossible says why the target can never have an ability, whatever is installed on the machine, or returns "".
+// --require does not turn this into a failure.
+func (c *candidate) whyImpossible(need string) string {
+	atStart := slices.ContainsFunc(startupChecks(), func(t startupCheck) bool {
+		return slices.Contains(t.abilities, need)
+	})
 	if need == "config-file" || abilitySince[need] != "" || atStart && c.exists {
 		return c.missing[need]
 	}
 	return ""
 }
 
-// lacking returns the verdict for scenarios that need a missing ability.
-func (o *Options) lacking() reports.Verdict {
+// lackVerdict returns the verdict for scenarios that need a missing ability.
+func (o *Options) lackVerdict() reports.Verdict {
 	if o.Require {
 		return reports.Fail
 	}
 	return reports.Unsupported
 }
 
-// lackOf classifies the reason why a scenario cannot run on a target.
+// lackOf classifies why a scenario cannot run on a target.
 func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 	if command := (&reports.Result{Reason: reason}).WaitsFor(); command != "" {
 		return &reports.Lack{Of: reports.LackServer, Name: command}
@@ -73,7 +76,7 @@ func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 		}
 		if reason == cmp.Or(c.missing[need], missingLibrary(need)) {
 			of := reports.LackTarget
-			// nodes that the suite did not start cannot get its disks
+			// nodes that the harness did not start cannot get its disks
 			if reports.OfMachine(need) && !(c.exists && need == "full-disk") {
 				of = reports.LackMachine
 			}
@@ -87,20 +90,20 @@ func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 	return &reports.Lack{Of: reports.LackLeave}
 }
 
-// lacking is an error with the lack that prevents a scenario.
-type lacking struct {
+// lackError is an error that says what a scenario is missing.
+type lackError struct {
 	reports.Lack
 	error
 }
 
-func (l *lacking) Unwrap() error { return l.error }
+func (l *lackError) Unwrap() error { return l.error }
 
 // lackIn returns the lack that made a scenario unsupported.
 func lackIn(x *reports.Result, err error) *reports.Lack {
 	if command := x.WaitsFor(); command != "" {
 		return &reports.Lack{Of: reports.LackServer, Name: command}
 	}
-	if l := (*lacking)(nil); errors.As(err, &l) {
+	if l := (*lackError)(nil); errors.As(err, &l) {
 		return &l.Lack
 	}
 	return nil

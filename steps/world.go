@@ -19,49 +19,49 @@ type World struct {
 	seed        uint64
 
 	cluster  *cluster
-	changed  []option // changed options, to be restored
-	opened   []opened // open slots, to be closed
+	changed  []changedOption // changed options, to be restored
+	opened   []openedSlot    // open slots, to be closed
 	atomic   atomicMove
-	restored bool // false if the cluster must not be reused
+	reusable bool // false if the cluster must not be reused
 
 	began  time.Time // when the scenario got its cluster
 	faults []injectedFault
 
-	clients     map[string]*client
-	last        reply
-	beganSave   bool // a client has sent BGSAVE
-	subscribers []*subscriber
-	waiting     waiting // the connection that waits for a reply
-	waiters     []*waitingClient
-	follower    *follower // the client that follows the writes of a node
-	followers   map[string]*namedFollower
-	data        dataset
-	writer      *clusterClient               // the last cluster client that wrote
-	notedInfo   map[string]map[string]string // by command and node
-	noted       map[string]portrait          // of the keys of a node
-	traffic     *traffic                     // clients at work in the background
-	libraries   libraries
-	scrape      scrape // the last metrics of the exporter
-	writes      *reports.Writes
-	bus         busState
-	tool        toolRun        // the last call of redis-cli
-	single      *standalone    // a server without cluster mode
-	scratch     string         // a temporary folder, created on demand
-	unused      []*target.Port // reserved ports without a listener
-	unusedText  string         // the value of <unused.port>
-	options     givenOptions   // of the node whose options the scenario changes
-	control     controlState   // controllers that the scenario has started
-	certificate []byte         // the new one that the nodes were given
+	clients      map[string]*client
+	last         reply
+	sentBGSAVE   bool // a client has sent BGSAVE
+	subscribers  []*subscriber
+	pending      pendingReply // the connection that waits for a reply
+	namedClients []*namedClient
+	follower     *follower // the client that follows the writes of a node
+	followers    map[string]*namedFollower
+	data         dataset
+	writer       *clusterClient               // the last cluster client that wrote
+	notedInfo    map[string]map[string]string // by command and node
+	notedKeys    map[string]keyState          // saved state of the keys of a node
+	traffic      *traffic                     // background clients
+	libraries    libraries
+	scrape       scrape // the last metrics of the exporter
+	writes       *reports.Writes
+	bus          busState
+	tool         toolRun        // the last call of redis-cli
+	standalone   *standalone    // a server without cluster mode
+	scratch      string         // a temporary folder, created on demand
+	unused       []*target.Port // reserved ports without a listener
+	unusedText   string         // the value of <unused.port>
+	options      givenOptions   // of the node whose options the scenario changes
+	control      controlState   // controllers that the scenario has started
+	certificate  []byte         // the renewed certificate of the nodes
 
-	recorder     *recorder  // nil: no recording
-	unformed     *Recording // of nodes that did not form a cluster
-	scenario     *catalogue.Scenario
-	otherReplies map[string]string // expected replies that differ in the target's version
-	step         string            // the text of the current step
-	stepBegan    time.Time
-	checks       int
-	waits        []reports.Wait
-	trace        trace
+	recorder      *recorder  // nil: no recording
+	failedForming *Recording // set if the nodes did not form a cluster
+	scenario      *catalogue.Scenario
+	otherReplies  map[string]string // expected replies that differ in the target's version
+	step          string            // the text of the current step
+	stepBegan     time.Time
+	checks        int
+	waits         []reports.Wait
+	trace         trace
 }
 
 // reply is the last reply to a client of the scenario.
@@ -72,11 +72,11 @@ type reply struct {
 }
 
 func newWorld(p *pool) *World {
-	return &World{pool: p, nodeTimeout: p.nodeTimeout, clients: map[string]*client{}, restored: true}
+	return &World{pool: p, nodeTimeout: p.nodeTimeout, clients: map[string]*client{}, reusable: true}
 }
 
-// chance returns a random generator that depends only on the seed and the scenario.
-func (w *World) chance() *rand.Rand {
+// random returns a random generator that depends only on the seed and the scenario.
+func (w *World) random() *rand.Rand {
 	id := fnv.New64a()
 	id.Write([]byte(w.scenario.ID))
 	return rand.New(rand.NewPCG(w.seed, id.Sum64()))
@@ -105,8 +105,8 @@ func (w *World) close() {
 	for _, c := range w.clients {
 		c.close()
 	}
-	w.waiting.close()
-	for _, x := range w.waiters {
+	w.pending.close()
+	for _, x := range w.namedClients {
 		x.close()
 	}
 	if w.follower != nil {
@@ -126,17 +126,17 @@ func (w *World) close() {
 		port.Release()
 	}
 	if w.cluster != nil {
-		if w.cluster.guest != nil {
-			w.cluster.guest.deleteKeys(context.Background())
+		if w.cluster.shared != nil {
+			w.cluster.shared.deleteKeys(context.Background())
 		}
 		w.restoreOptions()
 		w.closeSlots()
 		w.endAtomicMoves()
-		w.pool.giveBack(w.cluster, w.restored, w.scenario)
+		w.pool.giveBack(w.cluster, w.reusable, w.scenario)
 	}
 }
 
-// limited returns a context for one command of a client.
-func (w *World) limited() (context.Context, context.CancelFunc) {
+// commandContext returns a context with the time limit for one command of a client.
+func (w *World) commandContext() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(w.ctx, clientLimit)
 }

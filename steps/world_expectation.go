@@ -71,7 +71,7 @@ func parseExpectation(text string) (*expectation, error) {
 		err = fmt.Errorf("%q follows", rest)
 	}
 	if err != nil {
-		return nil, nonsense("%s is not a valid reply: %v", text, err)
+		return nil, invalidStep("%s is not a valid reply: %v", text, err)
 	}
 	return &expectation{text, func(v wireValue) bool { return sameReply(want, v) }}, nil
 }
@@ -109,7 +109,7 @@ func sameNumber(want, got string) bool {
 	return want == got || errA == nil && errB == nil && a == b
 }
 
-// sameGroups reports whether both lists have the same groups of so many elements, in any order.
+// sameGroups reports whether both lists consist of the same groups of size elements, in any order.
 func sameGroups(want, got []wireValue, size int) bool {
 	left := slices.Collect(slices.Chunk(got, size))
 	for group := range slices.Chunk(want, size) {
@@ -190,8 +190,8 @@ func parseNumber(kind wire.Kind, text string) (sent string, err error) {
 	return text, err
 }
 
-// parseItems parses the elements of a list or map up to its end. between separates an element from the next one; in a
-// map that is true for a key and its value, and a comma follows the value.
+// parseItems parses the elements of a list or map up to end. between follows every odd element, which in a map is a
+// key; a comma follows the others.
 func parseItems(v wireValue, text, end, between string) (_ wireValue, rest string, err error) {
 	text = strings.TrimSpace(text)
 	for !strings.HasPrefix(text, end) {
@@ -214,8 +214,8 @@ func parseItems(v wireValue, text, end, between string) (_ wireValue, rest strin
 	return v, text[len(end):], nil
 }
 
-// judge compares a reply with what the step expects, or with the reply that the target's profile has instead.
-func (w *World) judge(m *member, value wireValue, text string) error {
+// checkReply compares a reply with what the step expects, or with the replacement in the target's profile.
+func (w *World) checkReply(m *member, value wireValue, text string) error {
 	text = cmp.Or(w.otherReplies[text], text)
 	resolved, err := w.resolve(text)
 	if err != nil {
@@ -233,8 +233,9 @@ func (w *World) judge(m *member, value wireValue, text string) error {
 	return err
 }
 
-// fits matches a text against a pattern: "from 1 to 5" for numbers, or a text in which "..." matches anything.
-func fits(want, got string) bool {
+// matchesPattern matches a text against a pattern: "from 1 to 5" for numbers, or a text in which "..." matches
+// anything.
+func matchesPattern(want, got string) bool {
 	if m := integerRange.FindStringSubmatch("integer " + want); m != nil {
 		n, err := strconv.Atoi(got)
 		return err == nil && number(m[1]) <= n && n <= number(m[2])

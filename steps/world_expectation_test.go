@@ -126,12 +126,12 @@ func TestOrderOfMapsAndSets(t *testing.T) {
 
 func TestWords(t *testing.T) {
 	for text, want := range map[string]int{`GET a`: 2, `  SET  a "b c" `: 3, `CLUSTER KEYSLOT ""`: 3, `GET {a}b`: 2} {
-		if got, err := words(text); err != nil || len(got) != want {
+		if got, err := splitCommand(text); err != nil || len(got) != want {
 			t.Errorf("%q: %q, %v", text, got, err)
 		}
 	}
 	for _, text := range []string{"", "  ", `SET a "b`} {
-		if got, err := words(text); err == nil {
+		if got, err := splitCommand(text); err == nil {
 			t.Errorf("%q was read as %q", text, got)
 		}
 	}
@@ -150,7 +150,7 @@ func TestFits(t *testing.T) {
 		{"from 1 to 9", "9", true}, {"from 1 to 9", "0", false}, {"from 1 to 9", "10", false},
 		{"from 1 to 9", "", false},
 	} {
-		if fits(c.want, c.got) != c.holds {
+		if matchesPattern(c.want, c.got) != c.holds {
 			t.Errorf("%q fits %q: %v", c.got, c.want, !c.holds)
 		}
 	}

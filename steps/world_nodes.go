@@ -7,7 +7,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 )
 
-// Patterns for nodes in steps. World.who resolves what who captures.
+// Patterns for nodes in steps: one name, a list of names, and a subject, which World.who resolves.
 const (
 	one  = `([A-Z]\d?)`
 	list = `([A-Z]\d?(?:, [A-Z]\d?)*)`
@@ -17,15 +17,15 @@ const (
 // node returns a node by name.
 func (w *World) node(name string) (*member, error) {
 	if w.cluster == nil {
-		return nil, nonsense("there is no cluster; begin with a Given that asks for one")
+		return nil, invalidStep("there is no cluster; create one with a Given step")
 	}
 	if m := w.cluster.member(name); m != nil {
 		return m, nil
 	}
-	if w.single != nil && w.single.name == name {
-		return w.single.member, nil
+	if w.standalone != nil && w.standalone.name == name {
+		return w.standalone.member, nil
 	}
-	return nil, nonsense("there is no node %s", name)
+	return nil, invalidStep("there is no node %s", name)
 }
 
 // nodes returns the nodes of a list: "A, B1".
@@ -45,7 +45,7 @@ func (w *World) nodes(names string) ([]*member, error) {
 func (w *World) who(subject string) ([]*member, error) {
 	switch {
 	case w.cluster == nil:
-		return nil, nonsense("there is no cluster; begin with a Given that asks for one")
+		return nil, invalidStep("there is no cluster; create one with a Given step")
 	case strings.Contains(subject, "running"):
 		return w.cluster.running(), nil
 	case strings.HasPrefix(subject, "node"):
@@ -69,30 +69,30 @@ func (w *World) each(subject string, do func(*member) error) error {
 	return nil
 }
 
-// eachView calls judge with the view of every node of a subject.
-func (w *World) eachView(subject string, judge func(*view) error) error {
+// eachView calls check with the view of every node of a subject.
+func (w *World) eachView(subject string, check func(*view) error) error {
 	return w.each(subject, func(m *member) error {
 		v, err := w.view(m)
 		if err != nil {
 			return err
 		}
-		return judge(v)
+		return check(v)
 	})
 }
 
 // view returns a node's current CLUSTER NODES.
 func (w *World) view(m *member) (*view, error) {
 	v, err := w.cluster.view(w.ctx, m)
-	return v, w.silence(m, err)
+	return v, w.noAnswer(m, err)
 }
 
-// ask sends a request of the suite itself, not of a client in the scenario.
+// ask sends a request of the harness, and turns a missing reply or command into a failure.
 func (w *World) ask(m *member, args ...string) (wireValue, error) {
 	reply, err := m.ask(w.ctx, args...)
 	if command := missingCommandIn(args, reply); err == nil && command != "" {
 		err = &missingCommand{command, m.name, reply.String()}
 	}
-	return reply, w.silence(m, err)
+	return reply, w.noAnswer(m, err)
 }
 
 // askInt sends a request whose reply must be an integer.
@@ -109,8 +109,8 @@ func (w *World) askInt(m *member, args ...string) (int, error) {
 	return int(n), nil
 }
 
-// silence turns a connection error into a failure: a node that should answer and does not is wrong.
-func (w *World) silence(m *member, err error) error {
+// noAnswer turns a connection error into a failure of the node.
+func (w *World) noAnswer(m *member, err error) error {
 	var cannot *unsupported
 	if err == nil || verdictOf(err) == reports.Fail || errors.As(err, &cannot) {
 		return err

@@ -17,7 +17,7 @@ func (w *World) resolve(text string) (string, error) {
 	var failed error
 	resolved := placeholder.ReplaceAllStringFunc(text, func(p string) string {
 		m := placeholder.FindStringSubmatch(p)
-		value, err := w.detail(m[1], m[2])
+		value, err := w.placeholderValue(m[1], m[2])
 		if err != nil {
 			failed = err
 		}
@@ -26,7 +26,7 @@ func (w *World) resolve(text string) (string, error) {
 	return resolved, failed
 }
 
-func (w *World) detail(name, what string) (string, error) {
+func (w *World) placeholderValue(name, what string) (string, error) {
 	switch name {
 	case "unused":
 		var err error
@@ -37,7 +37,7 @@ func (w *World) detail(name, what string) (string, error) {
 	case "scratch":
 		return w.scratchDir()
 	}
-	if x := w.waiter(name); x != nil && what == "client" {
+	if x := w.findNamedClient(name); x != nil && what == "client" {
 		return x.id, nil
 	} else if x != nil && what == "addr" {
 		return x.conn.LocalAddr(), nil
@@ -68,7 +68,7 @@ func (w *World) detail(name, what string) (string, error) {
 	case "dir":
 		return w.folderOf(m)
 	case "password":
-		return string(m.way.Password), nil
+		return string(m.access.Password), nil
 	case "id":
 		if m.id == "" {
 			return "", &failure{Node: m.name, Want: []string{"an id"},
@@ -76,14 +76,14 @@ func (w *World) detail(name, what string) (string, error) {
 		}
 		return m.id, nil
 	}
-	return "", nonsense("a node has no %s", what)
+	return "", invalidStep("unknown placeholder <%s.%s>", name, what)
 }
 
-// folderOf returns the folder of a node, as the node names it.
+// folderOf returns the node's option dir.
 func (w *World) folderOf(m *member) (string, error) {
 	reply, err := m.ask(w.ctx, "CONFIG", "GET", "dir")
 	dir, _ := reply.Get("dir")
-	return dir.Text, w.silence(m, err)
+	return dir.Text, w.noAnswer(m, err)
 }
 
 // unusedPort reserves a port whose bus port is free too. No node or puppet of another scenario gets it before this

@@ -10,14 +10,14 @@ import (
 	messages "github.com/cucumber/messages/go/v21"
 )
 
-// sentence defines a step: an expression and its method.
+// sentence defines a step: a regular expression, and the method that gets its captures.
 type sentence struct {
 	expr   string
 	method any
 }
 
-// register gives godog the definitions that match a step of the scenario. To add all of them to every scenario would
-// take longer than most scenarios do.
+// register passes godog only the definitions that match a step of the scenario. Registering all of them would take
+// longer than most scenarios do.
 func (w *World) register(sc *godog.ScenarioContext, steps []*messages.PickleStep) {
 	add := func(expr string, method func() any) {
 		p := pattern(expr)
@@ -93,7 +93,7 @@ func (w *World) statements() []sentence {
 	)
 }
 
-// timed makes the method of `within 5 node timeouts <statement>` from that of the statement: it takes the number as its
+// timed wraps the method of a statement for its "within" or "for" form, which takes the number of node timeouts as its
 // first argument.
 func (w *World) timed(method any, waiting func(timeouts int, holds func() error) error) any {
 	m := reflect.ValueOf(method)

@@ -29,8 +29,8 @@ func quoted(text string) []string {
 	return all
 }
 
-// words splits a command at spaces. An argument in double quotes may contain spaces or be empty.
-func words(command string) ([]string, error) {
+// splitCommand splits a command at spaces. An argument in double quotes may contain spaces or be empty.
+func splitCommand(command string) ([]string, error) {
 	var all []string
 	for rest := strings.TrimSpace(command); rest != ""; rest = strings.TrimLeft(rest, " ") {
 		if rest[0] != '"' {
@@ -40,12 +40,12 @@ func words(command string) ([]string, error) {
 		}
 		end := strings.IndexByte(rest[1:], '"')
 		if end < 0 {
-			return nil, nonsense("%s has a quote that does not end", command)
+			return nil, invalidStep("%s has an unclosed quote", command)
 		}
 		all, rest = append(all, rest[1:1+end]), rest[end+2:]
 	}
 	if len(all) == 0 {
-		return nil, nonsense("an empty command")
+		return nil, invalidStep("the command is empty")
 	}
 	return all, nil
 }
@@ -71,13 +71,13 @@ func commandText(args []string) string {
 	return text
 }
 
-func cut(text string) string { return cutTo(text, traceBytes) }
+func truncate(text string) string { return truncateTo(text, traceBytes) }
 
 // brief shortens a reply for the report.
-func brief(reply wire.Value) string { return cut(reply.Head(traceBytes)) }
+func brief(reply wire.Value) string { return truncate(reply.Head(traceBytes)) }
 
-// cutTo shortens a text to a number of bytes without splitting a rune.
-func cutTo(text string, bytes int) string {
+// truncateTo shortens a text to a number of bytes without splitting a rune.
+func truncateTo(text string, bytes int) string {
 	if len(text) <= bytes {
 		return text
 	}

@@ -8,11 +8,11 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 )
 
-// pollInterval is the time between two attempts while the suite waits for something, at first.
+// pollInterval is the initial time between two attempts while the harness waits for a condition.
 const pollInterval = 25 * time.Millisecond
 
-// nextPoll returns the time to the next attempt. What has taken long is asked for less often, since every answer costs
-// the nodes processor time.
+// nextPoll returns the time until the next attempt. It grows with the time waited, since every reply costs the nodes
+// processor time.
 func nextPoll(waited time.Duration) time.Duration {
 	const part, longest = 10, 4 * pollInterval
 	return min(max(pollInterval, waited/part), longest)
@@ -39,17 +39,17 @@ func (w *World) within(timeouts int, holds func() error) error {
 	}
 }
 
-// throughout polls until the time is over or the statement fails. An attempt that ends late may have seen a later
-// state, so its failure counts only if it is the first attempt.
+// throughout polls until the time is over or the statement fails. An attempt that ends after the deadline may have seen
+// a later state, so its failure counts only if it is the first attempt.
 func (w *World) throughout(timeouts int, holds func() error) error {
 	defer w.trace.polling()()
 	began, checks := time.Now(), w.checks
 	allowed := time.Duration(timeouts) * w.nodeTimeout
-	for looks := 0; time.Since(began) < allowed; looks++ {
+	for polls := 0; time.Since(began) < allowed; polls++ {
 		w.checks = checks
 		err := holds()
 		used := time.Since(began)
-		isLate := looks > 0 && used >= allowed && canChange(err)
+		isLate := polls > 0 && used >= allowed && canChange(err)
 		if err != nil && !isLate {
 			return withTime(err, used, allowed)
 		}
@@ -62,9 +62,8 @@ func (w *World) throughout(timeouts int, holds func() error) error {
 	return nil
 }
 
-// soon polls, at first very often, for what a node does right after something else. The report does not list such
-// waits.
-func (w *World) soon(limit time.Duration, holds func() error) error {
+// pollQuickly polls with short pauses for an immediate effect. The report does not list these waits.
+func (w *World) pollQuickly(limit time.Duration, holds func() error) error {
 	began := time.Now()
 	for pause := 100 * time.Microsecond; ; pause = min(2*pause, pollInterval) {
 		err := holds()
@@ -78,7 +77,7 @@ func (w *World) soon(limit time.Duration, holds func() error) error {
 // eventually polls until holds returns nil, for as long as a cluster may take to settle.
 func (w *World) eventually(holds func() error) error {
 	began := time.Now()
-	for deadline := began.Add(quietTimeouts * w.nodeTimeout); ; {
+	for deadline := began.Add(agreeTimeouts * w.nodeTimeout); ; {
 		err := holds()
 		if err == nil || time.Now().After(deadline) {
 			return err
@@ -91,7 +90,7 @@ func (w *World) eventually(holds func() error) error {
 	}
 }
 
-// canChange reports whether waiting may help. It does not for an invalid step.
+// canChange reports whether waiting may help, which is only true for a failed check.
 func canChange(err error) bool {
 	verdict := verdictOf(err)
 	return verdict == reports.Fail

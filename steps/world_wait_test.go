@@ -48,7 +48,7 @@ func TestWithin(t *testing.T) {
 func TestWithinReportsInvalidStepAtOnce(t *testing.T) {
 	w := waitingWorld(t)
 	began := time.Now()
-	err := w.within(100, func() error { return nonsense("there is no node Q") })
+	err := w.within(100, func() error { return invalidStep("there is no node Q") })
 	if verdictOf(err) != reports.HarnessError || time.Since(began) > 2*time.Second {
 		t.Errorf("%v after %s", err, time.Since(began))
 	}
