@@ -107,7 +107,7 @@ func TestClientScript(t *testing.T) {
 	sent := []string{odd, all.String(), "", "EOF", strings.Repeat("0", 40), "to 127.0.0.1:1"}
 	for _, text := range sent {
 		b.Recording.Wire = append(b.Recording.Wire,
-			steps.Spoken{Node: "A", Exchange: wire.Exchange{Request: []string{"ECHO", text}}})
+			steps.RecordedExchange{Node: "A", Exchange: wire.Exchange{Request: []string{"ECHO", text}}})
 	}
 	script := exec.Command("sh", "-c", b.clientScript())
 	script.Env = append(os.Environ(), "A="+addr)

@@ -75,7 +75,7 @@ type block struct {
 	requests, came strings.Builder
 }
 
-func (b *block) add(s steps.Spoken, names *strings.Replacer) {
+func (b *block) add(s steps.RecordedExchange, names *strings.Replacer) {
 	b.node = s.Node
 	b.requests.WriteString(names.Replace(quoted(s.Request)) + "\n")
 	b.came.WriteString("# came: " + strings.Join(strings.Fields(s.Reply.String()), " ") + "\n")
