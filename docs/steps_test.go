@@ -66,8 +66,19 @@ var beginsWaiting = regexp.MustCompile(`^(within|for) \d+ node timeouts? `)
 
 var word = regexp.MustCompile(`[A-Z]?[a-z]+`)
 
-// heading makes "Cluster slots" of "clusterSlotsStatements".
+// tableHeadings has the headings that do not follow from the name of a table.
+var tableHeadings = map[string]string{
+	"acl": "ACL", "aclCommand": "ACL of every command", "aof": "Append-only file", "clusterSlots": "CLUSTER SLOTS",
+	"goRedis": "go-redis", "info": "INFO", "infoCounter": "INFO counters", "nodesConf": "nodes.conf",
+	"notedInfo": "Noted INFO", "puppetMigrate": "Puppet as the target of MIGRATE", "redisCLI": "redis-cli",
+	"tls": "TLS",
+}
+
+// heading makes "Node fault" of "nodeFaultStatements".
 func heading(table string) string {
+	if text := tableHeadings[strings.TrimSuffix(strings.TrimSuffix(table, "Actions"), "Statements")]; text != "" {
+		return text
+	}
 	words := word.FindAllString(table, -1)
 	words = words[:len(words)-1]
 	text := strings.ToLower(strings.Join(words, " "))
@@ -246,6 +257,8 @@ func (src *source) named(name, value string) string {
 var kinds = map[string]string{
 	"one": "A", "list": "A, B", "who": "who", "texts": `"a", "b"`, "pairs": "B1 after B, C1 after C",
 	`\d+`: "N", `[^"]*`: "text", `.+`: "…", `[A-Z]\d?`: "A", `[\d, -]+`: "ranges", `\w+`: "word",
+	`[a-z]+`: "word", `[a-z-]+`: "word", `[\d.]+`: "IP", `".*"`: `"bytes"`, `.*`: "text",
+	"library": "library", "slotRanges": "ranges",
 }
 
 // readable writes an expression for people.
