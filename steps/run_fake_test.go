@@ -18,8 +18,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// fake is a target of scripted TCP servers in this process. It implements just what the scenarios of run_verdicts_test.go need,
-// with one fault, its lie.
+// fake is a target of scripted TCP servers in this process. It implements just what the scenarios of
+// run_verdicts_test.go need, with one fault, its lie.
 type fake struct {
 	lie      string
 	moved    atomic.Int32 // number of redirections

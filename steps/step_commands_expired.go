@@ -43,8 +43,8 @@ func (w *World) readsAreEqual(name, first, second string, table *godog.Table) er
 	return nil
 }
 
-// everyWriteIgnoresExpired sends the requests of data_writes.txt twice. The second time, each missing key exists, but has
-// expired. The replies and the expiries must be the same.
+// everyWriteIgnoresExpired sends the requests of data_writes.txt twice. The second time, each missing key exists, but
+// has expired. The replies and the expiries must be the same.
 func (w *World) everyWriteIgnoresExpired(name string) error {
 	return w.eachSequence(name, func(m *member, keys string, requests []string) error {
 		for _, request := range requests {
