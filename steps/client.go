@@ -3,26 +3,24 @@ package steps
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
-
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
 // clientLimit bounds one command of a client. It is long, because WAIT and MIGRATE take seconds.
 const clientLimit = 15 * time.Second
 
-// client sends a scenario's requests to the nodes that the steps name, and never acts on a reply. It keeps one
-// connection to each node, so that READONLY, ASKING and MULTI last.
+// client sends a scenario's requests to the nodes that the steps name, and follows no redirections. It keeps one
+// connection to each node, so that READONLY, ASKING and MULTI stay in effect.
 type client struct {
-	w     *World
-	conns map[*member]*wire.Conn
-	ahead waiting // for the reply to a request that was sent without waiting
+	w       *World
+	conns   map[*member]*wire.Conn
+	pending pendingReply // the request that was sent without waiting
 }
 
-// client returns the client with a name, and makes it if needed.
+// client returns the client with a name, and creates it on first use.
 func (w *World) client(name string) *client {
 	if w.clients[name] == nil {
 		w.clients[name] = &client{w: w, conns: map[*member]*wire.Conn{}}
@@ -35,7 +33,7 @@ func (c *client) conn(ctx context.Context, m *member) (*wire.Conn, error) {
 	if conn := c.conns[m]; conn != nil {
 		return conn, nil
 	}
-	conn, err := wire.Dial(access.With(ctx, m.way), m.Addr())
+	conn, err := wire.Dial(access.With(ctx, m.access), m.Addr())
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +48,7 @@ func (c *client) do(m *member, args ...string) (wireValue, error) {
 	defer cancel()
 	conn, err := c.conn(ctx, m)
 	if err != nil {
-		return wireValue{}, c.w.silence(m, err)
+		return wireValue{}, c.w.noAnswer(m, err)
 	}
 	value, err := conn.Do(ctx, m.adaptRequest(args)...)
 	if err == nil {
@@ -58,11 +56,11 @@ func (c *client) do(m *member, args ...string) (wireValue, error) {
 	}
 	if err != nil {
 		c.drop(m)
-		return wireValue{}, c.w.silence(m, err)
+		return wireValue{}, c.w.noAnswer(m, err)
 	}
 	c.w.last = reply{m, args, value}
 	if c.w.cluster != nil && c.w.cluster.shape.Nodes() == 1 && len(args) > 1 {
-		m.touched = append(m.touched, args)
+		m.keyRequests = append(m.keyRequests, args)
 	}
 	return value, nil
 }
@@ -73,7 +71,7 @@ func (c *client) pipeline(m *member, commands ...[]string) ([]wireValue, error) 
 	defer cancel()
 	conn, err := c.conn(ctx, m)
 	if err != nil {
-		return nil, c.w.silence(m, err)
+		return nil, c.w.noAnswer(m, err)
 	}
 	sent := slices.Clone(commands)
 	for i, args := range commands {
@@ -83,7 +81,7 @@ func (c *client) pipeline(m *member, commands ...[]string) ([]wireValue, error) 
 	if err != nil {
 		c.drop(m)
 	}
-	return values, c.w.silence(m, err)
+	return values, c.w.noAnswer(m, err)
 }
 
 // drop closes the connection to a node.
@@ -100,49 +98,7 @@ func (c *client) close() {
 	}
 }
 
-// words splits a command at spaces. An argument in double quotes may contain spaces or be empty.
-func words(command string) ([]string, error) {
-	var all []string
-	for rest := strings.TrimSpace(command); rest != ""; rest = strings.TrimLeft(rest, " ") {
-		if rest[0] != '"' {
-			word, after, _ := strings.Cut(rest, " ")
-			all, rest = append(all, word), after
-			continue
-		}
-		end := strings.IndexByte(rest[1:], '"')
-		if end < 0 {
-			return nil, nonsense("%s has a quote that does not end", command)
-		}
-		all, rest = append(all, rest[1:1+end]), rest[end+2:]
-	}
-	if len(all) == 0 {
-		return nil, nonsense("an empty command")
-	}
-	return all, nil
-}
-
 // checkAccepted checks that the reply to a request is not an error.
 func (w *World) checkAccepted(m *member, request []string, reply wireValue) error {
 	return w.check(m.name, !reply.IsError(), brief(reply)+" in answer to "+commandText(request), "no error")
-}
-
-// commandText returns a command as one readable line.
-func commandText(args []string) string {
-	const longest = 120
-	var line strings.Builder
-	for i, arg := range args {
-		if line.Len() > longest {
-			break
-		}
-		if i > 0 {
-			line.WriteByte(' ')
-		}
-		line.WriteString(arg)
-	}
-	text := wire.Value{Kind: wire.Bulk, Text: line.String()}.Head(longest + len("bulk "))
-	text = strings.TrimPrefix(text, "bulk ")
-	if len(text) > longest {
-		text = text[:longest] + `..."`
-	}
-	return text
 }

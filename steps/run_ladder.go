@@ -1,0 +1,102 @@
+package steps
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
+)
+
+// shortFormLimit is how long a cluster may take to form on a server that still fails single-node scenarios. It is short
+// because the server's author is waiting for the result.
+const shortFormLimit = 10 * time.Second
+
+// Climb runs the ladder on one target, and stops at the first rung with a failure. Failures on single-node rungs do not
+// stop it: it also tries the first rung with several nodes, so that every new command shows progress. The report also
+// lists the scenarios of later rungs that need a missing command.
+func Climb(ctx context.Context, o Options) (*reports.Report, error) {
+	p, err := o.plan()
+	if err != nil {
+		return nil, err
+	}
+	if len(o.Targets) != 1 {
+		return nil, errors.New("the ladder needs exactly one target")
+	}
+	report := o.newReport(p)
+	var c *candidate
+	for i, batch := range p.batches() {
+		switch i {
+		case 0: // no scenario with several nodes yet
+			c = examineAll(ctx, &o, plan{batch, p.ladder, p.profiles})[0]
+		case 1:
+			name := c.report.Name
+			c = examineAll(ctx, &o, p)[0]
+			c.report.Name = name // also if the server crashed while joining with several nodes
+		}
+		report.Targets = []reports.Target{c.report}
+		if ctx.Err() != nil || i == 0 && !c.report.Joined {
+			return report, nil
+		}
+		report.Cases = append(report.Cases, batch.Cases()...)
+		if !c.report.Joined {
+			for _, s := range batch {
+				report.Results = append(report.Results,
+					reports.Result{Case: s.ID, Target: c.report.Name, Verdict: reports.NotRun, Reason: c.report.Reason})
+			}
+			return report, nil
+		}
+		report.Results = append(report.Results, o.runAll(ctx, []*candidate{c}, batch)...)
+		report.Finished = time.Now()
+		if climb, _ := report.Climb(c.report.Name); climb.First == nil {
+			continue
+		}
+		if i > 0 {
+			c.addBlocked(report, p.chosen)
+			break
+		}
+		o.formLimit = shortFormLimit
+	}
+	return report, nil
+}
+
+// batches groups the scenarios that run together: first all single-node rungs, which take a second, then one rung at a
+// time.
+func (p *plan) batches() []catalogue.Catalogue {
+	var all []catalogue.Catalogue
+	alone := true
+	for _, r := range p.ladder.Rungs {
+		on := slices.DeleteFunc(slices.Clone(p.chosen), func(s *catalogue.Scenario) bool { return s.Phase != r.Number })
+		if len(on) == 0 {
+			continue
+		}
+		alone = alone && !slices.ContainsFunc(on, func(s *catalogue.Scenario) bool { return s.Shape.Nodes() > 1 })
+		if alone && len(all) > 0 {
+			all[0] = append(all[0], on...)
+		} else {
+			all = append(all, on)
+		}
+	}
+	return all
+}
+
+// addBlocked adds the scenarios that have not run because the target lacks a command they need.
+func (c *candidate) addBlocked(report *reports.Report, chosen catalogue.Catalogue) {
+	judged := map[string]bool{}
+	for _, one := range report.Cases {
+		judged[one.ID] = true
+	}
+	for _, s := range chosen {
+		if command := c.missingCommandFor(s); command != "" && !judged[s.ID] {
+			report.Cases = append(report.Cases, s.Case)
+			report.Results = append(report.Results, reports.Result{
+				Case: s.ID, Target: c.report.Name,
+				Verdict: reports.Unsupported,
+				Reason:  reports.NotThere(command, "it was answered by "+c.missingCommands[command]),
+				Lacking: &reports.Lack{Of: reports.LackServer, Name: command},
+			})
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package steps
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
+)
+
+// If this machine stalls, nodes answer late and their peers suspect them. A failure at that time says nothing about the
+// server, so the scenario is repeated, and the report says so. A scenario that fails every time counts as failed.
+
+// maxStallRetries limits how often a scenario is repeated after a stall.
+const maxStallRetries = 2
+
+// harmfulLateness defines a stall: timers are late by more than the node timeout divided by this.
+const harmfulLateness = 8
+
+// stalls records when this machine stalled.
+type stalls struct {
+	limit    time.Duration
+	lateness func() time.Duration // nil: stalls are ignored
+	forming  time.Duration        // how long before a scenario its cluster may start to form
+
+	mutex sync.Mutex
+	ends  []time.Time // in order
+}
+
+// watch records stalls until ctx ends.
+func (s *stalls) watch(ctx context.Context) {
+	for ctx.Err() == nil {
+		s.measure()
+	}
+}
+
+func (s *stalls) measure() {
+	if s.lateness == nil || s.lateness() <= s.limit {
+		return
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.ends = append(s.ends, time.Now())
+}
+
+// since reports whether the machine has stalled after t.
+func (s *stalls) since(t time.Time) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return len(s.ends) > 0 && s.ends[len(s.ends)-1].After(t)
+}
+
+// mayHaveCaused reports whether the machine stalled while a scenario failed, or while its cluster failed to form.
+func (s *stalls) mayHaveCaused(r *reports.Result) bool {
+	switch {
+	case len(r.Steps) == 0:
+		return false
+	case r.Checks == 0 && (r.Verdict == reports.Fail || r.Verdict == reports.HarnessError):
+		return s.since(r.Started.Add(-s.forming))
+	}
+	return r.Verdict == reports.Fail && s.since(r.Started)
+}
+
+// rerunStalled runs scenarios and returns the last result of each. It repeats those that failed while the machine
+// stalled; again counts the repetitions.
+func rerunStalled(
+	chosen catalogue.Catalogue, stalls *stalls, run func(chosen catalogue.Catalogue, again int) []reports.Result,
+) map[string]reports.Result {
+	latest := map[string]reports.Result{}
+	for again := 0; again <= maxStallRetries && len(chosen) > 0; again++ {
+		results := run(chosen, again)
+		stalls.measure() // the last scenario may have ended during a measurement
+		doubtful := map[string]bool{}
+		for _, r := range results {
+			r.Stalled, r.StalledReason = again, latest[r.Case].Reason
+			latest[r.Case] = r
+			doubtful[r.Case] = stalls.mayHaveCaused(&r)
+		}
+		chosen = slices.DeleteFunc(slices.Clone(chosen), func(s *catalogue.Scenario) bool { return !doubtful[s.ID] })
+	}
+	return latest
+}

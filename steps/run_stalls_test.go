@@ -1,0 +1,39 @@
+package steps
+
+import (
+	"testing"
+	"time"
+
+	"github.com/clusterspec/clusterspec/reports"
+)
+
+// TestStallsRepeatFailures expects that failures while the machine stalls are run again, and that a scenario that
+// always fails still does in the end.
+func TestStallsRepeatFailures(t *testing.T) {
+	stalled := func() time.Duration { time.Sleep(time.Millisecond); return time.Second }
+	o := Options{IDs: []string{"a/write", "a/moved"}, lateness: stalled}
+	for _, r := range run(t, o, "first-moved-without-port").Results {
+		again := 0
+		if r.Case == "a/moved/1" {
+			again = 1
+		}
+		if r.Verdict != reports.Pass || r.Stalled != again || (r.StalledReason != "") != (again > 0) {
+			t.Errorf("%s: %s after %d tries before (%q), want pass after %d", r.Case, r.Verdict, r.Stalled,
+				r.StalledReason, again)
+		}
+	}
+	always := run(t, Options{IDs: []string{"a/moved"}, lateness: stalled}, "moved-without-port").Results[0]
+	if always.Verdict != reports.Fail || always.Stalled != maxStallRetries || always.Failure == nil {
+		t.Errorf("%s after %d tries before", always.Verdict, always.Stalled)
+	}
+}
+
+// TestStallsRepeatForming expects the same if the cluster did not form while the machine stalled, which was before the
+// scenario began.
+func TestStallsRepeatForming(t *testing.T) {
+	stalled := func() time.Duration { time.Sleep(time.Millisecond); return time.Second }
+	o := Options{IDs: []string{"a/write"}, lateness: stalled, formLimit: time.Second}
+	if r := run(t, o, "first-never-up").Results[0]; r.Verdict != reports.Pass || r.Stalled != 1 {
+		t.Errorf("%s after %d tries before: %s", r.Verdict, r.Stalled, r.StalledReason)
+	}
+}

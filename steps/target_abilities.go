@@ -1,0 +1,230 @@
+package steps
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+	"sync"
+
+	"github.com/clusterspec/clusterspec/compose/secure"
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/reports"
+)
+
+// abilities maps the names of @needs: tags to functions that check a started node. Each returns what is missing, or "".
+func abilities() map[string]func(context.Context, target.Node) string {
+	return map[string]func(context.Context, target.Node) string{
+		"kill":            requires[target.Killer]("kill a node"),
+		"stop":            requires[target.Stopper]("stop a node"),
+		"restart":         requires[target.Restarter]("restart a node"),
+		"pause":           requires[target.Pauser]("pause a node"),
+		"wipe":            requires[target.Wiper]("take away a node's files"),
+		"log":             requires[target.LogReader]("read a node's log"),
+		"nodes-conf":      requires[target.ConfReader]("read a node's nodes.conf"),
+		"nodes-conf-edit": requires[target.ConfWriter]("write a node's nodes.conf"),
+		"config":          configMissing,
+		"config-file":     configFileMissing,
+		"debug":           debugMissing,
+		"redis-cli":       redisCLIMissing,
+		"exporter":        exporterMissing,
+		"controller":      controllerMissing,
+		"puppet":          checkedAtStart,
+		"outsider":        checkedAtStart,
+		"proxy":           checkedAtStart,
+		"tls":             checkedAtStart,
+		"bus-port":        checkedAtStart,
+		"append-only":     checkedAtStart,
+		"full-disk":       requires[target.DiskFiller]("fill a node's disk"),
+		atomicMoves:       atomicMissing,
+		replicateNoOne:    replicateNoOneMissing,
+		clusterScan:       commandMissing(clusterScan),
+		hexpire:           commandMissing(hexpire),
+	}
+}
+
+// checkedAtStart stands for the abilities that startupChecks finds by starting nodes.
+func checkedAtStart(context.Context, target.Node) string { return "" }
+
+// startupCheck is a topology with a special requirement, and the abilities of a target that can start it.
+type startupCheck struct {
+	topology  target.Topology
+	abilities []string
+	secured   bool                                      // the node speaks TLS and has a password
+	lacks     func(context.Context, target.Node) string // what a started node lacks, or ""; nil: nothing
+}
+
+func startupChecks() []startupCheck {
+	return []startupCheck{
+		{topology: target.Topology{Neighbours: true}, abilities: []string{"puppet", "outsider", "proxy"}},
+		{topology: target.Topology{OwnDisks: true}, abilities: []string{"full-disk"}},
+		{topology: target.Topology{BusElsewhere: true}, abilities: []string{"bus-port"}},
+		{topology: target.Topology{Options: appendOnly}, abilities: []string{"append-only"}, lacks: appendOnlyMissing},
+		{secured: true, abilities: []string{"tls"}},
+	}
+}
+
+// start starts a node with the topology and stops it.
+func (t startupCheck) start(ctx context.Context, of target.Target) error {
+	if t.secured {
+		kit, err := secure.NewKit(secure.Means{TLS: true, Auth: true})
+		if err != nil {
+			return err
+		}
+		defer kit.Close()
+		of = kit.Target(secure.Bare(of))
+	}
+	cluster, err := startNodes(ctx, of, t.topology)
+	if err != nil {
+		return err
+	}
+	if t.lacks != nil {
+		if reason := t.lacks(ctx, cluster.Nodes()[0]); reason != "" {
+			err = errors.New(reason)
+		}
+	}
+	return errors.Join(err, cluster.Close())
+}
+
+// missingAtStart runs all startupChecks and returns the missing abilities with the reason. The target has started a
+// plain node before, so a failure here is due to the special requirement.
+func missingAtStart(ctx context.Context, t target.Target, options map[string]string) map[string]string {
+	all := startupChecks()
+	errs := make([]error, len(all))
+	var trying sync.WaitGroup
+	for i, try := range all {
+		try.topology.Nodes, try.topology.Options = 1, mergeOptions(options, try.topology.Options)
+		trying.Go(func() {
+			errs[i] = try.start(ctx, t)
+		})
+	}
+	trying.Wait()
+	missing := map[string]string{}
+	for i, err := range errs {
+		if err == nil {
+			continue
+		}
+		reason, _, _ := strings.Cut(err.Error(), "\n") // the other lines are the log
+		if unavailable := (*target.Unavailable)(nil); errors.As(err, &unavailable) {
+			reason = unavailable.Reason
+		}
+		for _, name := range all[i].abilities {
+			missing[name] = reason
+		}
+	}
+	return missing
+}
+
+// requires returns a check that the node implements the interface A.
+func requires[A any](what string) func(context.Context, target.Node) string {
+	return func(_ context.Context, n target.Node) string {
+		if _, ok := n.(A); !ok {
+			return "the target cannot " + what
+		}
+		return ""
+	}
+}
+
+// configMissing checks that CONFIG GET returns an option that every cluster node has.
+func configMissing(ctx context.Context, n target.Node) string {
+	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", target.NodeTimeoutOption)
+	if err != nil {
+		return "CONFIG GET was not answered: " + err.Error()
+	}
+	if _, known := reply.Get(target.NodeTimeoutOption); !known || reply.Kind != wire.Array && reply.Kind != wire.Map {
+		return fmt.Sprintf("CONFIG GET %s was answered by %s", target.NodeTimeoutOption, reply.Brief())
+	}
+	return ""
+}
+
+// appendOnly is the option of nodes that need an append-only file.
+var appendOnly = map[string]string{"appendonly": "yes"}
+
+func appendOnlyMissing(ctx context.Context, n target.Node) string {
+	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "appendonly")
+	if value, known := reply.Get("appendonly"); err != nil || !known || value.Text != "yes" {
+		return "the node was started with appendonly yes, and has no append-only file"
+	}
+	return ""
+}
+
+// debugMissing checks that the server has DEBUG and allows it. It does not send DEBUG, since others may use the server.
+func debugMissing(ctx context.Context, n target.Node) string {
+	if !hasCommand(ctx, n, "debug") {
+		return "the server has no DEBUG"
+	}
+	if target.ForbidsDebug(ctx, n) {
+		return "the node was started without " + target.DebugOption + " yes"
+	}
+	return ""
+}
+
+// configFileMissing checks that the node has a configuration file, which CONFIG REWRITE needs.
+func configFileMissing(ctx context.Context, n target.Node) string {
+	reply, err := target.Ask(ctx, n.Addr(), "INFO", "server")
+	if err != nil {
+		return "INFO server was not answered: " + err.Error()
+	}
+	if wire.ParseInfo(reply.Text)["config_file"] == "" {
+		return "the node was not started with a configuration file; exec: does that with {conf}"
+	}
+	return ""
+}
+
+// missingInTarget returns the missing abilities that are due to the target, not to this machine.
+func missingInTarget(missing map[string]string) map[string]string {
+	own := maps.Clone(missing)
+	maps.DeleteFunc(own, func(name, _ string) bool { return reports.OfMachine(name) })
+	return own
+}
+
+// Abilities that a release introduced. Their absence in an older server is not a fault.
+const (
+	atomicMoves    = "atomic-moves"
+	atomicSince    = "8.4"
+	replicateNoOne = "replicate-no-one"
+	clusterScan    = "clusterscan"
+	hexpire        = "hexpire"
+)
+
+var abilitySince = map[string]string{atomicMoves: atomicSince, replicateNoOne: "Valkey 9.0", clusterScan: "Valkey 9.1",
+	hexpire: "7.4"}
+
+// replicateNoOneMissing looks at the arity of CLUSTER REPLICATE, since the command itself would change a replica.
+func replicateNoOneMissing(ctx context.Context, n target.Node) string {
+	reply, err := target.Ask(ctx, n.Addr(), "COMMAND", "INFO", "cluster|replicate")
+	if err == nil && len(reply.Items) == 1 && len(reply.Items[0].Items) > 1 {
+		if arity, ok := reply.Items[0].Items[1].Int(); ok && arity < 0 {
+			return ""
+		}
+	}
+	return "the server has no CLUSTER REPLICATE NO ONE (" + abilitySince[replicateNoOne] + ")"
+}
+
+// commandMissing checks that the server has the command that an ability is named after.
+func commandMissing(name string) func(context.Context, target.Node) string {
+	return func(ctx context.Context, n target.Node) string {
+		if hasCommand(ctx, n, name) {
+			return ""
+		}
+		return "the server has no " + strings.ToUpper(name) + " (" + abilitySince[name] + ")"
+	}
+}
+
+func hasCommand(ctx context.Context, n target.Node, name string) bool {
+	reply, err := target.Ask(ctx, n.Addr(), "COMMAND", "INFO", name)
+	return err == nil && len(reply.Items) == 1 && len(reply.Items[0].Items) > 0
+}
+
+// missingAbilities returns the abilities that a node lacks, with the reason.
+func missingAbilities(ctx context.Context, n target.Node) map[string]string {
+	missing := map[string]string{}
+	for name, lacks := range abilities() {
+		if reason := lacks(ctx, n); reason != "" {
+			missing[name] = reason
+		}
+	}
+	return missing
+}

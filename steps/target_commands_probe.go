@@ -1,0 +1,154 @@
+package steps
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
+)
+
+// This file checks once which of the needed commands a server has. Scenarios that need a missing one are skipped, so
+// that the result comes after a second instead of a minute.
+
+const meetCommand = "CLUSTER MEET"
+
+// meetLimit is how long a node may take to list another after CLUSTER MEET. Servers list it before it has answered.
+const meetLimit = 3 * time.Second
+
+// tryMeeting introduces two nodes to each other. If CLUSTER MEET answers OK but has no effect, no cluster can form, and
+// the harness need not wait for one.
+func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (err error) {
+	started, err := startNodes(ctx, c.target, target.Topology{Nodes: 2, Options: options})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, started.Close()) }()
+	a, b := started.Nodes()[0], started.Nodes()[1]
+	other := &member{Node: b}
+	// some servers join the bus only after the first request
+	if _, err := target.Ask(ctx, b.Addr(), "CLUSTER", "NODES"); err != nil {
+		return err
+	}
+	reply, err := target.Ask(ctx, a.Addr(), other.meetArgs()...)
+	for began := time.Now(); err == nil; {
+		var list wireValue
+		if list, err = target.Ask(ctx, a.Addr(), "CLUSTER", "NODES"); strings.Count(strings.TrimSpace(list.Text),
+			"\n") > 0 || list.IsError() {
+			return nil
+		}
+		if time.Since(began) > meetLimit {
+			c.missingCommands[meetCommand] = fmt.Sprintf("%s, and the node still lists itself alone", reply.Brief())
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(pollInterval):
+		}
+	}
+	return nil // forming a cluster will report the error
+}
+
+// formingCommands returns a request for each command that forms clusters. They are harmless on a node that is discarded
+// afterwards.
+func formingCommands(n target.Node) [][]string {
+	host, port, _ := net.SplitHostPort(n.Addr())
+	return [][]string{
+		{"CLUSTER", "NODES"}, {"CLUSTER", "ADDSLOTS", "0"}, {"CLUSTER", "MEET", host, port},
+		{"CLUSTER", "REPLICATE", strings.Repeat("0", 40)},
+		{"MIGRATE", host, port, "no-such-key", "0", "1000"},
+	}
+}
+
+// neverProbed matches the commands that are unsafe to probe: they block, or change the node's role.
+var neverProbed = regexp.MustCompile(
+	`^(SHUTDOWN|DEBUG( .*)?|QUIT|MONITOR|P?SYNC|REPLICAOF|SLAVEOF|WAIT|WAITAOF|B[LRZ].*|XREAD|` +
+		`CLIENT .*|CONFIG (SET|REWRITE)|CLUSTER (MEET|FAILOVER|REPLICATE)|MIGRATE)$`)
+
+// findMissingCommands returns the commands that a node does not have, with its replies. It tries those for forming
+// clusters and those of the scenarios. One accepted form of a command is enough.
+func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Catalogue) (map[string]string, error) {
+	asked := formingCommands(n)
+	for _, s := range chosen {
+		for _, r := range requestsOf(s) {
+			if r.revealsSupport() && !neverProbed.MatchString(commandName(r.words)) {
+				asked = append(asked, r.words)
+			}
+		}
+	}
+	absent, there := map[string]string{}, map[string]bool{}
+	for _, args := range asked {
+		name := commandName(args)
+		if there[name] {
+			continue
+		}
+		reply, err := target.Ask(ctx, n.Addr(), args...)
+		if err != nil && ctx.Err() != nil {
+			return nil, err
+		}
+		if there[name] = missingCommandIn(args, reply) == ""; there[name] {
+			delete(absent, name)
+		} else {
+			absent[name] = reply.Brief()
+		}
+	}
+	return absent, nil
+}
+
+// missingCommandFor returns the first command that a scenario needs and the target lacks, or "".
+func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
+	if len(c.missingCommands) == 0 {
+		return ""
+	}
+	needed := commandsToForm(s, c.static)
+	for _, r := range requestsOf(s) {
+		if !unknownCommand.MatchString(r.expectedError) {
+			needed = append(needed, commandName(r.words))
+		}
+	}
+	for _, tag := range s.Tags {
+		if name, is := strings.CutPrefix(tag, "@cmd:"); is {
+			needed = append(needed, taggedCommand(name))
+		}
+	}
+	for _, command := range needed {
+		if c.missingCommands[command] != "" {
+			return command
+		}
+	}
+	return ""
+}
+
+// taggedCommand returns the command of a tag: "cluster-set-config-epoch" is CLUSTER SET-CONFIG-EPOCH.
+func taggedCommand(name string) string {
+	name = strings.ToUpper(name)
+	if container, command, found := strings.Cut(name, "-"); found && slices.Contains(containers, container) {
+		return container + " " + command
+	}
+	return name
+}
+
+// commandsToForm returns the commands that the scenario's cluster needs, in a sensible order for implementing them.
+// Nodes that are given their topology need only CLUSTER MEET, and only for scenarios that change the cluster.
+func commandsToForm(s *catalogue.Scenario, static bool) []string {
+	var all []string
+	if s.Shape.Strangers == 0 && !s.Shape.Alone && !static {
+		all = append(all, "CLUSTER NODES", "CLUSTER ADDSLOTS")
+	}
+	needs := s.Means()
+	if s.Shape.Nodes() > 1 && (!static || slices.Contains(needs, "bus") || slices.Contains(needs, "failures")) ||
+		s.Shape.Demands != (catalogue.Demands{}) {
+		all = append(all, meetCommand)
+	}
+	if s.Shape.Replicas > 0 && !static {
+		all = append(all, "CLUSTER REPLICATE")
+	}
+	return all
+}

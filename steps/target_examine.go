@@ -1,0 +1,213 @@
+package steps
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
+)
+
+// candidate is a target with all that the harness has found out about it.
+type candidate struct {
+	target          target.Target
+	report          reports.Target
+	profile         *catalogue.Profile // its server's differences; nil: none are known
+	level           string             // the Redis version it is compatible with, for @since: tags, or ""
+	missing         map[string]string  // abilities it lacks, with the reason
+	missingCommands map[string]string  // missing commands, with its replies
+	static          bool               // its nodes get their topology when they start
+	exists          bool               // the harness did not start it
+	nodeTimeout     time.Duration
+}
+
+// examineLimit bounds the examination of a target. It is long because an image may have to be downloaded.
+const examineLimit = 5 * time.Minute
+
+// examineTarget finds out which server a target is and what it supports, and checks that it can fail a check.
+func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *candidate {
+	c := &candidate{target: t,
+		report: reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(), Required: o.Require}}
+	ctx, cancel := context.WithTimeout(target.Reaching(ctx, t), examineLimit)
+	defer cancel()
+	err := c.examine(ctx, o, p)
+	var unavailable *target.Unavailable
+	var start *startError
+	switch {
+	case errors.As(err, &unavailable):
+		c.report.Reason = unavailable.Reason
+	case errors.As(err, &start):
+		c.report.Broken, c.report.Reason = true, start.err.Error()
+	case err != nil:
+		c.report.Broken, c.report.Reason = true, err.Error()
+	default:
+		c.report.Joined = true
+		if c.exists {
+			c.report.Leave = o.permission().String()
+		}
+		c.report.Name = nameOf(t, c.report)
+	}
+	return c
+}
+
+func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error) {
+	options := nodeOptions(o.nodeTimeout(c.report.Kind))
+	cluster, err := startNodes(ctx, c.target,
+		target.Topology{Nodes: 1, Parts: catalogue.Shape{Primaries: 1}.Parts(), Options: options})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, cluster.Close()) }()
+	c.exists = target.IsExisting(cluster)
+	node := cluster.Nodes()[0]
+	if reply, err := target.Ask(ctx, node.Addr(), "CLUSTER", "MYID"); err != nil {
+		return target.Unanswered(err)
+	} else if err := target.Refusal(node.Addr(), reply); err != nil {
+		return err
+	}
+	if err := checkCanFail(ctx, node); err != nil {
+		return err
+	}
+	if !c.exists {
+		if err := checkConcurrentClients(ctx, node); err != nil {
+			return err
+		}
+		c.static = target.IsGiven(cluster)
+		if c.missingCommands, err = findMissingCommands(ctx, node, p.chosen); err != nil {
+			return err
+		}
+		if c.missingCommands[meetCommand] == "" &&
+			slices.ContainsFunc(p.chosen,
+				func(s *catalogue.Scenario) bool { return slices.Contains(commandsToForm(s, c.static), meetCommand) }) {
+			if err := c.tryMeeting(ctx, options); err != nil {
+				return err
+			}
+		}
+	}
+	c.missing = missingAbilities(ctx, node)
+	if slices.ContainsFunc(p.chosen, func(s *catalogue.Scenario) bool {
+		return s.Shape.Demands != (catalogue.Demands{}) && c.missingCommandFor(s) == ""
+	}) {
+		maps.Copy(c.missing, missingAtStart(ctx, c.target, options))
+	}
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	c.report.Lacks = missingInTarget(c.missing)
+	if c.nodeTimeout = o.nodeTimeout(c.report.Kind); !c.exists || !o.Destructive {
+		c.nodeTimeout = nodeTimeoutOf(ctx, node, c.nodeTimeout)
+	}
+	return c.describe(ctx, node, o.Profile, p.profiles)
+}
+
+// describe reads the target's server and version and chooses its profile. A profile that the user names takes
+// precedence.
+func (c *candidate) describe(
+	ctx context.Context, node target.Node, forced string, known catalogue.Profiles,
+) (err error) {
+	var d target.Description
+	if digester, ok := c.target.(target.Digester); ok {
+		if d, err = target.DescribeNode(ctx, node.Addr()); err == nil {
+			d.Digest, err = digester.Digest()
+		}
+	} else if describer, ok := c.target.(target.Describer); ok {
+		d, err = describer.Describe(ctx)
+	} else {
+		d, err = target.DescribeNode(ctx, node.Addr())
+	}
+	if err != nil {
+		return err
+	}
+	c.report.Server, c.report.Version, c.report.Digest, c.level = d.Server, d.Version, d.Digest, d.Level
+	if c.profile, err = known.Named(forced); err != nil {
+		return err
+	}
+	if c.profile != nil {
+		c.level = c.profile.Like
+	} else if c.profile = known.Nearest(d); c.profile == nil {
+		return nil
+	}
+	c.report.Profile, c.report.Reason = c.profile.Name, c.profile.Beyond(d)
+	return nil
+}
+
+// checkCanFail checks that an unknown command gives an error, and that the harness notices a wrong reply. A target
+// that accepts everything would pass too many scenarios.
+func checkCanFail(ctx context.Context, n target.Node) error {
+	unknown := "CLUSTERSPEC-" + rand.Text() // random, so that no server can know it
+	reply, err := target.Ask(ctx, n.Addr(), unknown)
+	if err != nil {
+		return target.Unanswered(err)
+	}
+	if !reply.IsError() {
+		return fmt.Errorf("the target cannot be tested: an unknown command was answered by %s and not by an error",
+			reply.Brief())
+	}
+	wrong, err := parseExpectation(`simple "PONG"`)
+	if err != nil {
+		return err
+	}
+	w := &World{}
+	if w.check(n.Name(), wrong.matches(reply), reply.String(), wrong.text) == nil {
+		return fmt.Errorf("the suite is broken: it accepted %s as %s", reply, wrong.text)
+	}
+	return nil
+}
+
+// checkConcurrentClients checks that a client gets an answer while another is connected. Simple servers often accept
+// the next client only after the last one has left, and all scenarios would just report timeouts. The check is
+// repeated, because a server may be late for another reason.
+func checkConcurrentClients(ctx context.Context, n target.Node) error {
+	const tries = 3
+	for range tries {
+		first, err := wire.Dial(ctx, n.Addr())
+		if err != nil {
+			return err
+		}
+		bounded, cancel := context.WithTimeout(ctx, askLimit)
+		_, err = first.Do(bounded, "PING")
+		cancel()
+		if err == nil {
+			_, err = target.Ask(ctx, n.Addr(), "PING")
+		}
+		first.Close()
+		if !target.TimedOut(err) || ctx.Err() != nil {
+			return err
+		}
+		if _, err := target.Ask(ctx, n.Addr(), "PING"); err != nil {
+			return err
+		}
+	}
+	return errors.New("it serves one client at a time: while one is connected, the next gets no reply to PING. " +
+		"A cluster has many clients: use a thread per connection or an event loop")
+}
+
+// examineAll examines all targets at the same time.
+func examineAll(ctx context.Context, o *Options, p plan) []*candidate {
+	candidates := make([]*candidate, len(o.Targets))
+	var joining sync.WaitGroup
+	for i, t := range o.Targets {
+		joining.Go(func() {
+			noticing := target.WithNotice(ctx, func(text string) {
+				o.notify(reports.Event{Waiting: &reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(),
+					Reason: text}})
+			})
+			candidates[i] = examineTarget(noticing, t, o, p)
+			candidates[i].report.Named = !o.Proposed
+			if i < len(o.Names) && o.Names[i] != "" {
+				candidates[i].report.Name, candidates[i].report.Label = o.Names[i], o.Names[i]
+			}
+		})
+	}
+	joining.Wait()
+	uniqueNames(candidates)
+	return candidates
+}
