@@ -12,10 +12,9 @@
 //	run_repeat.go           repetitions and retries; run_stalls.go repeats what failed while the machine stalled
 //	run_errors.go           the errors that end a scenario, and the verdict for each
 //	run_host.go             this machine's kernel and processor, for the report
-//	suite.go                runs godog on one target; formatter.go passes its results to the ledger
-//	ledger.go               decides the verdicts
-//	queue.go, pace.go       which scenario starts next, and how many run at once
-//	pool.go                 forms clusters in advance, and reuses them
+//	run_suite.go            runs godog on one target; run_formatter.go passes its results to the ledger
+//	run_ledger.go           decides the verdicts; run_progress.go reports them
+//	run_queue.go            which scenario starts next; run_pace.go decides how many run at once
 //	aliases.go              former names
 //
 // # Targets
@@ -29,7 +28,7 @@
 //
 //	cluster.go              a cluster with the scenario's names; cluster_member.go is one of its nodes
 //	cluster_create.go       starts nodes; cluster_form.go forms the cluster, cluster_health.go checks it
-//	cluster_restore.go      empties a cluster for the next scenario
+//	cluster_pool.go         forms clusters in advance, and reuses them; cluster_restore.go empties them
 //	cluster_view.go         one node's CLUSTER NODES; cluster_slotmap.go maps slots to names
 //	cluster_single_node.go, cluster_static.go, cluster_existing.go, cluster_secured.go
 //	                        special cases: one node, a fixed topology, a running cluster, TLS and passwords

@@ -6,20 +6,18 @@ import (
 	"io"
 	"io/fs"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/cucumber/godog"
-	messages "github.com/cucumber/messages/go/v21"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// guestsAtOnce is how many scenarios run at the same time on a cluster that others use.
-const guestsAtOnce = 4
+// sharedAtOnce is how many scenarios run at the same time on a cluster that others use.
+const sharedAtOnce = 4
 
 // suiteCount makes the names of godog suites unique within the process.
 var suiteCount atomic.Int64
@@ -104,7 +102,7 @@ func (c *candidate) scenariosAtOnce(o *Options) concurrency {
 	case !c.exists:
 		return o.concurrency(c.report.Kind)
 	case !o.Destructive && o.Parallel != 1:
-		return concurrency{guestsAtOnce, guestsAtOnce} // each uses keys of its own
+		return concurrency{sharedAtOnce, sharedAtOnce} // each uses keys of its own
 	}
 	return concurrency{1, 1} // there is only one cluster
 }
@@ -182,59 +180,4 @@ func (s *suite) end(w *World, chosen *catalogue.Scenario, err error) {
 		s.record(w.recorder.finish(w, err != nil))
 	}
 	w.close()
-}
-
-// progress reports the results of all targets with their number.
-type progress struct {
-	tell  func(reports.Event)
-	total int
-
-	mutex sync.Mutex
-	done  int
-}
-
-// newProgress reports which targets have joined.
-func newProgress(o *Options, candidates []*candidate, cases int) *progress {
-	p := &progress{tell: o.notify}
-	for _, c := range candidates {
-		if c.report.Joined {
-			p.total += cases
-		}
-		p.tell(reports.Event{Target: &c.report})
-	}
-	return p
-}
-
-// expect adds scenarios that are run again.
-func (p *progress) expect(more int) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	p.total += more
-}
-
-// report reports a scenario that has ended.
-func (p *progress) report(e *entry) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	p.done++
-	result := e.result
-	p.tell(reports.Event{Case: &e.scenario.Case, Result: &result, Done: p.done, Total: p.total})
-}
-
-// beginPickle adds a scenario with the steps that godog will run.
-func (l *ledger) beginPickle(s *catalogue.Scenario, p *messages.Pickle) {
-	var steps []reports.Step
-	var ids []string
-	for _, step := range p.Steps {
-		steps = append(steps, reports.Step{Keyword: catalogue.StepKeyword(step), Text: catalogue.StepText(step)})
-		ids = append(ids, step.Id)
-	}
-	l.begin(s, steps, ids)
-}
-
-// settleStep records the result of a step that godog reports.
-func (l *ledger) settleStep(p *messages.Pickle, step *messages.PickleStep, verdict reports.Verdict, err error) {
-	if s := l.pickles[p.Id]; s != nil {
-		l.settle(s, step.Id, verdict, err)
-	}
 }

@@ -39,20 +39,20 @@ type pool struct {
 
 	mutex     sync.Mutex
 	upcoming  []catalogue.Shape // of the scenarios that have not started, in order
-	supplies  map[catalogue.Shape]*supply
+	byShape   map[catalogue.Shape]*shapePool
 	hasFormed bool // a cluster of any shape
 	closing   sync.WaitGroup
 	// onLeftover is called with the last scenario of a cluster that could not be cleaned up.
 	onLeftover func(*catalogue.Scenario, error)
 }
 
-// supply has the clusters of one shape that no scenario uses, and the scenarios that wait for one.
-type supply struct {
-	idle    []*pooled
-	waiting []chan *pooled
-	forming int       // how many clusters form
-	begun   time.Time // when the last one began to
-	delayed bool      // the next one begins later
+// shapePool has the clusters of one shape that no scenario uses, and the scenarios that wait for one.
+type shapePool struct {
+	idle      []*pooled
+	waiting   []chan *pooled
+	forming   int       // how many clusters form
+	lastStart time.Time // when the last one began to
+	delayed   bool      // the next one begins later
 
 	formed      bool // at least one has formed
 	failures    int  // how many failed to
@@ -73,7 +73,7 @@ func newPool(c *candidate, atOnce int, o *Options, runnable catalogue.Catalogue)
 		target: c.target, nodeTimeout: c.nodeTimeout, formLimit: o.timeToForm(c.nodeTimeout),
 		controllerFlags: o.ControllerFlags,
 		exists:          c.exists, destructive: o.Destructive, allowed: o.permission(), records: o.Record != nil,
-		ahead: max(aheadScenarios, atOnce), supplies: map[catalogue.Shape]*supply{},
+		ahead: max(aheadScenarios, atOnce), byShape: map[catalogue.Shape]*shapePool{},
 	}
 	for _, s := range runnable {
 		p.upcoming = append(p.upcoming, s.Shape)
@@ -83,16 +83,16 @@ func newPool(c *candidate, atOnce int, o *Options, runnable catalogue.Catalogue)
 
 // take returns a healthy cluster of the shape.
 func (p *pool) take(ctx context.Context, s catalogue.Shape) (*cluster, error) {
-	promised, err := p.begins(s)
+	result, err := p.begins(s)
 	if err != nil {
 		return nil, err
 	}
 	for {
 		var item *pooled
 		select {
-		case item = <-promised:
+		case item = <-result:
 		case <-ctx.Done():
-			p.decline(s, promised)
+			p.decline(s, result)
 			return nil, errInterrupted
 		}
 		if !p.isStale(ctx, item) {
@@ -101,7 +101,7 @@ func (p *pool) take(ctx context.Context, s catalogue.Shape) (*cluster, error) {
 		}
 		p.closing.Go(func() { p.closePooled(item) })
 		p.mutex.Lock()
-		promised = p.request(s)
+		result = p.request(s)
 		p.mutex.Unlock()
 	}
 }
@@ -112,30 +112,30 @@ func (p *pool) isStale(ctx context.Context, item *pooled) bool {
 		item.cluster.hasOtherRoles(target.Reaching(ctx, p.target), p.nodeTimeout)
 }
 
-// of returns the supply of a shape.
-func (p *pool) of(s catalogue.Shape) *supply {
-	if p.supplies[s] == nil {
-		p.supplies[s] = &supply{}
+// of returns the shapePool of a shape.
+func (p *pool) of(s catalogue.Shape) *shapePool {
+	if p.byShape[s] == nil {
+		p.byShape[s] = &shapePool{}
 	}
-	return p.supplies[s]
+	return p.byShape[s]
 }
 
 // begins requests the cluster for a scenario that begins, and forms those for the next scenarios.
 func (p *pool) begins(s catalogue.Shape) (<-chan *pooled, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.givenUp(s) {
+	if p.hasGivenUp(s) {
 		return nil, p.of(s).lastFailure // all scenarios of the shape get the same verdict
 	}
 	if i := slices.Index(p.upcoming, s); i >= 0 {
 		p.upcoming = slices.Delete(p.upcoming, i, i+1)
 	}
 	if p.exists && len(p.of(s).idle) == 0 { // resetting the nodes destroys the cluster of the other shape
-		for _, other := range p.supplies {
+		for _, other := range p.byShape {
 			p.closeIdle(other)
 		}
 	}
-	promised := p.request(s)
+	result := p.request(s)
 	for _, next := range p.upcoming[:min(p.ahead, len(p.upcoming))] {
 		of := p.of(next)
 		if !p.exists && len(of.idle)+of.forming+of.failures == 0 && next != (catalogue.Shape{}) {
@@ -143,43 +143,43 @@ func (p *pool) begins(s catalogue.Shape) (<-chan *pooled, error) {
 		}
 	}
 	p.closeUnneeded()
-	return promised, nil
+	return result, nil
 }
 
 // request returns a channel that has an idle cluster, or gets the first one that a scenario gives back or that forms.
 func (p *pool) request(s catalogue.Shape) <-chan *pooled {
-	promised, of := make(chan *pooled, 1), p.of(s)
+	result, of := make(chan *pooled, 1), p.of(s)
 	if len(of.idle) > 0 {
-		promised <- of.idle[0]
+		result <- of.idle[0]
 		of.idle = of.idle[1:]
-		return promised
+		return result
 	}
-	of.waiting = append(of.waiting, promised)
-	p.feed(s)
-	return promised
+	of.waiting = append(of.waiting, result)
+	p.formForWaiting(s)
+	return result
 }
 
 // decline withdraws a request, and keeps the cluster for others if it has come.
-func (p *pool) decline(s catalogue.Shape, promised <-chan *pooled) {
+func (p *pool) decline(s catalogue.Shape, result <-chan *pooled) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	of := p.of(s)
-	of.waiting = slices.DeleteFunc(of.waiting, func(c chan *pooled) bool { return c == promised })
-	if len(promised) > 0 {
-		p.offer(s, <-promised)
+	of.waiting = slices.DeleteFunc(of.waiting, func(c chan *pooled) bool { return c == result })
+	if len(result) > 0 {
+		p.offer(s, <-result)
 	}
 }
 
-// feedPart is the time between the starts of two clusters of a shape, as a part of the node timeout. Short scenarios
+// formIntervalPart is the time between the starts of two clusters of a shape, as a part of the node timeout. Short scenarios
 // give theirs back in that time, so that few clusters are enough for many scenarios. It is shorter the more of them
 // wait, since many do not give theirs back.
-const feedPart = 10
+const formIntervalPart = 10
 
-// feed forms a cluster for each scenario that waits, with some time between them.
-func (p *pool) feed(s catalogue.Shape) {
+// formForWaiting forms a cluster for each scenario that waits, with some time between them.
+func (p *pool) formForWaiting(s catalogue.Shape) {
 	of := p.of(s)
 	for of.forming < len(of.waiting) && !of.delayed {
-		early := p.nodeTimeout/time.Duration(max(feedPart, len(of.waiting)-of.forming)) - time.Since(of.begun)
+		early := p.nodeTimeout/time.Duration(max(formIntervalPart, len(of.waiting)-of.forming)) - time.Since(of.lastStart)
 		if early <= 0 || p.exists {
 			p.form(s)
 			continue
@@ -189,7 +189,7 @@ func (p *pool) feed(s catalogue.Shape) {
 			p.mutex.Lock()
 			defer p.mutex.Unlock()
 			of.delayed = false
-			p.feed(s)
+			p.formForWaiting(s)
 		})
 	}
 }
@@ -198,14 +198,14 @@ func (p *pool) feed(s catalogue.Shape) {
 func (p *pool) form(s catalogue.Shape) {
 	of := p.of(s)
 	of.forming++
-	of.begun = time.Now()
+	of.lastStart = time.Now()
 	p.closing.Go(func() {
 		c, err := p.create(target.Reaching(context.Background(), p.target), s)
 		p.mutex.Lock()
 		defer p.mutex.Unlock()
 		of.forming--
 		p.offer(s, &pooled{ready: time.Now(), cluster: c, err: err})
-		p.feed(s)
+		p.formForWaiting(s)
 	})
 }
 
@@ -236,8 +236,8 @@ func (p *pool) count(s catalogue.Shape, err error) {
 	}
 }
 
-// givenUp reports whether the pool has stopped trying to form clusters of a shape.
-func (p *pool) givenUp(s catalogue.Shape) bool {
+// hasGivenUp reports whether the pool has stopped trying to form clusters of a shape.
+func (p *pool) hasGivenUp(s catalogue.Shape) bool {
 	most := maxFailures
 	if p.hasFormed {
 		most = maxFailuresLate
@@ -271,7 +271,7 @@ func (p *pool) needs(s catalogue.Shape) bool {
 
 // closeUnneeded closes idle clusters that no further scenario needs.
 func (p *pool) closeUnneeded() {
-	for s, of := range p.supplies {
+	for s, of := range p.byShape {
 		if !p.needs(s) {
 			p.closeIdle(of)
 		}
@@ -279,7 +279,7 @@ func (p *pool) closeUnneeded() {
 }
 
 // closeIdle closes the idle clusters of a shape.
-func (p *pool) closeIdle(of *supply) {
+func (p *pool) closeIdle(of *shapePool) {
 	for _, item := range of.idle {
 		p.closing.Go(func() { p.closePooled(item) })
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // ledger collects the results of all scenarios on one target and decides their verdicts. godog reports the steps (see
-// formatter.go), the World its checks. Nothing passes by default: a scenario without an entry is not run, and one
+// run_formatter.go), the World its checks. Nothing passes by default: a scenario without an entry is not run, and one
 // without a check is a harness error.
 type ledger struct {
 	profile  *catalogue.Profile // has known faults to excuse; nil: none

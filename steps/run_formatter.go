@@ -9,6 +9,7 @@ import (
 	messages "github.com/cucumber/messages/go/v21"
 
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
 // godog passes only the suite's name to a formatter, and keeps its formatters in a global list. So this one is
@@ -70,3 +71,21 @@ func (f *formatter) Feature(*messages.GherkinDocument, string, []byte)          
 func (f *formatter) Pickle(*messages.Pickle)                                                    {}
 func (f *formatter) Defined(*messages.Pickle, *messages.PickleStep, *formatters.StepDefinition) {}
 func (f *formatter) Summary()                                                                   {}
+
+// beginPickle adds a scenario with the steps that godog will run.
+func (l *ledger) beginPickle(s *catalogue.Scenario, p *messages.Pickle) {
+	var steps []reports.Step
+	var ids []string
+	for _, step := range p.Steps {
+		steps = append(steps, reports.Step{Keyword: catalogue.StepKeyword(step), Text: catalogue.StepText(step)})
+		ids = append(ids, step.Id)
+	}
+	l.begin(s, steps, ids)
+}
+
+// settleStep records the result of a step that godog reports.
+func (l *ledger) settleStep(p *messages.Pickle, step *messages.PickleStep, verdict reports.Verdict, err error) {
+	if s := l.pickles[p.Id]; s != nil {
+		l.settle(s, step.Id, verdict, err)
+	}
+}
