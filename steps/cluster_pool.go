@@ -112,7 +112,7 @@ func (p *pool) isStale(ctx context.Context, item *pooled) bool {
 		item.cluster.hasOtherRoles(target.Reaching(ctx, p.target), p.nodeTimeout)
 }
 
-// of returns the shapePool of a shape.
+// of returns the clusters of a shape.
 func (p *pool) of(s catalogue.Shape) *shapePool {
 	if p.byShape[s] == nil {
 		p.byShape[s] = &shapePool{}
@@ -170,16 +170,16 @@ func (p *pool) decline(s catalogue.Shape, result <-chan *pooled) {
 	}
 }
 
-// formIntervalPart is the time between the starts of two clusters of a shape, as a part of the node timeout. Short scenarios
-// give theirs back in that time, so that few clusters are enough for many scenarios. It is shorter the more of them
-// wait, since many do not give theirs back.
-const formIntervalPart = 10
+// formsPerTimeout is how many clusters of a shape start in a node timeout. Short scenarios give theirs back in between,
+// so that few clusters are enough for many scenarios. More start if more scenarios wait, since many keep theirs.
+const formsPerTimeout = 10
 
 // formForWaiting forms a cluster for each scenario that waits, with some time between them.
 func (p *pool) formForWaiting(s catalogue.Shape) {
 	of := p.of(s)
 	for of.forming < len(of.waiting) && !of.delayed {
-		early := p.nodeTimeout/time.Duration(max(formIntervalPart, len(of.waiting)-of.forming)) - time.Since(of.lastStart)
+		interval := p.nodeTimeout / time.Duration(max(formsPerTimeout, len(of.waiting)-of.forming))
+		early := interval - time.Since(of.lastStart)
 		if early <= 0 || p.exists {
 			p.form(s)
 			continue
