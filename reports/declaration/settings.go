@@ -29,7 +29,7 @@ func (s Setting) Flag() string {
 
 // settingKeys are the names of these flags; targets stands for --target.
 var settingKeys = []string{
-	"targets", "features", "id", "tags", "level", "phase", "up-to", "declaration", "baseline", "require",
+	"targets", "features", "id", "tags", "level", "rung", "phase", "up-to", "declaration", "baseline", "require",
 	"require-tools", "destructive", "own-keys", "secure", "tls", "cacert", "cert", "key", "sni", "insecure", "user",
 	"profile", "form", "node-timeout", "parallel", "repeat", "retry", "seed", "shuffle", "quiet", "out", "no-report",
 	"ndjson", "defects",

@@ -118,7 +118,9 @@ func versionsOf(c *result.Case) string {
 }
 
 // toldTags are the prefixes of tags that are shown elsewhere.
-var toldTags = []string{"@id:", "@area:", "@needs:", "@since:", "@until:", "@phase:", "@must", "@should", "@may"}
+var toldTags = []string{
+	"@id:", "@area:", "@needs:", "@since:", "@until:", "@rung:", "@phase:", "@must", "@should", "@may",
+}
 
 func otherTags(c *result.Case) []string {
 	return slices.DeleteFunc(slices.Clone(c.Tags), func(tag string) bool {

@@ -181,7 +181,7 @@ func sourceOf(description string) string {
 
 // knownTag matches all valid tags. Others are rejected, because a mistyped tag would select nothing.
 var knownTag = regexp.MustCompile(`^@(must|should|may|harmless|slow|` +
-	`(id|area|cmd|quirk):[a-z0-9/_-]+|since:\d+\.\d+|phase:\d+|needs:[a-z-]+)$`)
+	`(id|area|cmd|quirk):[a-z0-9/_-]+|since:\d+\.\d+|(rung|phase):\d+|needs:[a-z-]+)$`)
 
 func (s *Scenario) readTags(tags []*messages.PickleTag, areFree bool) error {
 	for _, t := range tags {
@@ -220,7 +220,7 @@ func (s *Scenario) readTag(tag string) error {
 		s.Area = value
 	case "since":
 		s.Since = value
-	case "phase":
+	case "rung", "phase":
 		s.Phase = count(value)
 	case "needs":
 		if !slices.Contains(Abilities, value) {
