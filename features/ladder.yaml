@@ -1,7 +1,10 @@
-# The order in which the scenarios can pass while a server is built. A scenario is on the rung that names its file, or
-# else its area; `AREA on one node` comes first for those that start with a single node and need nothing else. It is never
-# below a rung that `brings` what it needs (steps/catalogue/needs.go). A tag @phase:NN on the scenario takes precedence.
-# docs/ladder.md describes the rungs.
+# The order in which a new server can make the scenarios pass. docs/ladder.md describes the rungs.
+#
+#   rung    a stable id, used in flags, tags and reports
+#   holds   areas and files. A file takes precedence over its area, and a tag @rung:NN on a scenario over both.
+#           `AREA on one node` holds the scenarios of an area that need only a single node.
+#   brings  server features that the rung introduces (steps/catalogue/needs.go). A scenario that needs one is never on
+#           a lower rung.
 - {rung: 30, name: a server answers, holds: [basics/commands.feature]}
 - {rung: 31, name: one node, holds: [basics on one node, setup on one node]}
 - {rung: 36, name: key slots, brings: [topology], holds: [distribution, redirection/moved.feature, multikey]}

@@ -18,7 +18,7 @@ import (
 type Ladder struct {
 	Rungs  []reports.Rung
 	holds  map[string]int // rung by area or file
-	brings map[string]int // rung by the means that it introduces
+	brings map[string]int // rung by the server feature that it introduces
 }
 
 // rungLine is an entry of ladder.yaml.
@@ -26,7 +26,7 @@ type rungLine struct {
 	Rung  int      `yaml:"rung"`
 	Name  string   `yaml:"name"`
 	Holds []string `yaml:"holds"`
-	// Brings lists the means that a server has from this rung on: see needs.go.
+	// Brings lists the server features that this rung introduces: see needs.go.
 	Brings []string `yaml:"brings"`
 }
 
@@ -41,24 +41,24 @@ func ReadLadder(files fs.FS) (*Ladder, error) {
 		l.Rungs = append(l.Rungs, reports.Rung{Number: line.Rung, Name: line.Name})
 		for _, what := range line.Holds {
 			if rung, twice := l.holds[what]; twice {
-				return nil, fmt.Errorf("ladder.yaml: %s stands on the rungs %d and %d", what, rung, line.Rung)
+				return nil, fmt.Errorf("ladder.yaml: %s is listed on both rung %d and rung %d", what, rung, line.Rung)
 			}
 			l.holds[what] = line.Rung
 		}
 		for _, name := range line.Brings {
 			if _, known := means[name]; !known {
-				return nil, fmt.Errorf("ladder.yaml: rung %d brings %q, and no scenario can need that", line.Rung, name)
+				return nil, fmt.Errorf("ladder.yaml: rung %d brings the unknown feature %q", line.Rung, name)
 			}
 			l.brings[name] = line.Rung
 		}
 	}
 	if !slices.IsSortedFunc(l.Rungs, func(a, b reports.Rung) int { return cmp.Compare(a.Number, b.Number) }) {
-		return nil, errors.New("ladder.yaml: the rungs do not ascend")
+		return nil, errors.New("ladder.yaml: the rungs are not in ascending order")
 	}
 	return l, nil
 }
 
-// place assigns the rung of the scenario's tag, file or area, or a higher one if the scenario needs means from there.
+// place assigns the rung of the scenario's tag, file or area, or a higher one if it needs a feature from there.
 func (l *Ladder) place(s *Scenario) error {
 	means := s.Means()
 	if s.Shape.Nodes() == 1 && len(means) == 0 {
@@ -69,7 +69,7 @@ func (l *Ladder) place(s *Scenario) error {
 		s.Phase = max(s.Phase, l.brings[name])
 	}
 	if s.Phase != 0 && !l.Has(s.Phase) {
-		return fmt.Errorf("%s: %s is on phase %d, and the ladder has no such rung", s.Feature, s.ID, s.Phase)
+		return fmt.Errorf("%s: %s is on rung %d, but the ladder has no such rung", s.Feature, s.ID, s.Phase)
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func (l *Ladder) Check(rung int) error {
 	for _, r := range l.Rungs {
 		known = append(known, fmt.Sprintf("%d %s", r.Number, r.Name))
 	}
-	return &UsageError{fmt.Sprintf("the ladder has no phase %d; its phases are %s", rung, strings.Join(known, ", "))}
+	return &UsageError{fmt.Sprintf("the ladder has no rung %d; its rungs are %s", rung, strings.Join(known, ", "))}
 }
 
 // readData reads a YAML file of the suite if it exists. Unknown fields are errors.

@@ -24,8 +24,8 @@ type Selection struct {
 	Tags   string
 	Levels []reports.Level
 	IDs    []string
-	Phase  int // 0: all
-	UpTo   int // 0: all
+	Phase  int // the rung; 0: all
+	UpTo   int // the highest rung; 0: all
 }
 
 // Choose returns the selected scenarios. Unknown ids, tags and levels are errors.
@@ -40,8 +40,8 @@ func (sel Selection) Choose(all Catalogue) (Catalogue, error) {
 	known := []reports.Level{reports.Must, reports.Should, reports.May}
 	for _, level := range sel.Levels {
 		if !slices.Contains(known, level) {
-			return nil, &UsageError{fmt.Sprintf("%q is no level; levels are must, should and may", level) +
-				meaning(string(level), []string{string(reports.Must), string(reports.Should), string(reports.May)})}
+			return nil, &UsageError{fmt.Sprintf("unknown level %q; use must, should or may", level) +
+				suggestion(string(level), []string{string(reports.Must), string(reports.Should), string(reports.May)})}
 		}
 	}
 	if err := sel.UnknownIDs(all); err != nil {
@@ -50,7 +50,7 @@ func (sel Selection) Choose(all Catalogue) (Catalogue, error) {
 	var chosen Catalogue
 	for _, s := range all {
 		hasLevel := len(sel.Levels) == 0 || slices.Contains(sel.Levels, s.Level)
-		if hasLevel && filter.matches(s.Tags) && sel.HasID(s.ID) && sel.hasPhase(s.Phase) {
+		if hasLevel && filter.matches(s.Tags) && sel.HasID(s.ID) && sel.hasRung(s.Phase) {
 			chosen = append(chosen, s)
 		}
 	}
@@ -66,8 +66,8 @@ func (sel Selection) HasID(id string) bool {
 	return len(sel.IDs) == 0 || slices.ContainsFunc(sel.IDs, matches)
 }
 
-func (sel Selection) hasPhase(phase int) bool {
-	return (sel.Phase == 0 || phase == sel.Phase) && (sel.UpTo == 0 || phase <= sel.UpTo)
+func (sel Selection) hasRung(rung int) bool {
+	return (sel.Phase == 0 || rung == sel.Phase) && (sel.UpTo == 0 || rung <= sel.UpTo)
 }
 
 // UnknownIDs returns an error for selected ids that no scenario has.
@@ -76,23 +76,23 @@ func (sel Selection) UnknownIDs(all Catalogue) error {
 	for _, asked := range sel.IDs {
 		one := Selection{IDs: []string{asked}}
 		if !slices.ContainsFunc(all, func(s *Scenario) bool { return one.HasID(s.ID) }) {
-			reason := fmt.Sprintf("no scenario has the id %q; `clusterspec list` shows them", asked)
-			errs = append(errs, &UsageError{reason + meaning(asked, all.idsAndAbove())})
+			reason := fmt.Sprintf("no scenario has the id %q; `clusterspec list` shows all ids", asked)
+			errs = append(errs, &UsageError{reason + suggestion(asked, all.idsAndPrefixes())})
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// meaning suggests a known word for a misspelt one, or returns "".
-func meaning(misspelt string, known []string) string {
-	if meant := near.Word(misspelt, known); meant != "" {
-		return "\nDid you mean: " + meant
+// suggestion returns a hint with the known word closest to a misspelt one, or "".
+func suggestion(misspelt string, known []string) string {
+	if closest := near.Word(misspelt, known); closest != "" {
+		return "\nDid you mean: " + closest
 	}
 	return ""
 }
 
-// idsAndAbove returns all ids and their parts up to a slash.
-func (all Catalogue) idsAndAbove() []string {
+// idsAndPrefixes returns all ids and their parts up to a slash.
+func (all Catalogue) idsAndPrefixes() []string {
 	var known []string
 	for _, s := range all {
 		for id := s.ID; id != "."; id = path.Dir(id) {
@@ -125,7 +125,7 @@ func (f tagFilter) unknown(all Catalogue) error {
 	known = slices.Compact(known)
 	for _, tag := range slices.Concat(f...) {
 		if name := strings.TrimPrefix(tag, "~"); !slices.Contains(known, name) {
-			return &UsageError{fmt.Sprintf("no scenario has the tag %s", name) + meaning(name, known)}
+			return &UsageError{fmt.Sprintf("no scenario has the tag %s", name) + suggestion(name, known)}
 		}
 	}
 	return nil
@@ -141,9 +141,9 @@ func parseTagFilter(expression string) (tagFilter, error) {
 		for _, tag := range strings.Split(part, ",") {
 			tag = strings.TrimSpace(tag)
 			if !tagForm.MatchString(tag) {
-				reason := fmt.Sprintf("%q in the tags %q is no tag; write @must && ~@needs:kill, a comma means or",
+				reason := fmt.Sprintf("invalid tag %q in %q; example: @must && ~@needs:kill (a comma means or)",
 					tag, expression)
-				return nil, &UsageError{reason + meantTag(tag)}
+				return nil, &UsageError{reason + suggestTag(tag)}
 			}
 			alternatives = append(alternatives, tag)
 		}
@@ -152,8 +152,8 @@ func parseTagFilter(expression string) (tagFilter, error) {
 	return filter, nil
 }
 
-// meantTag suggests the tag with its missing @.
-func meantTag(tag string) string {
+// suggestTag suggests the tag with its missing @.
+func suggestTag(tag string) string {
 	if word := strings.TrimLeft(tag, "~!"); tagForm.MatchString("@" + word) {
 		return "\nDid you mean: @" + word
 	}

@@ -18,24 +18,33 @@ type filter struct {
 	tags     string
 	ids      []string
 	levels   []string
-	phase    int
+	rung    int
 	upTo     int
 }
 
 func (f *filter) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.features, "features", "",
-		"run the .feature files of this folder, in place of those in this program")
-	flags.StringVar(&f.tags, "tags", "", `scenarios with these tags: "@must && ~@needs:kill"; a comma means or`)
+		"use the .feature files in this folder instead of the built-in ones")
+	flags.StringVar(&f.tags, "tags", "", `select scenarios by tags: "@must && ~@needs:kill"; a comma means or`)
 	flags.StringSliceVar(&f.ids, "id", nil,
-		"scenarios with this id, or whose ids begin with it up to a slash; may be repeated")
-	flags.StringSliceVar(&f.levels, "level", nil, "scenarios of this level: must, should, may; may be repeated")
-	flags.IntVar(&f.phase, "phase", 0, "scenarios of one rung of the ladder: 39")
-	flags.IntVar(&f.upTo, "up-to", 0, "scenarios of all rungs of the ladder up to this one: 42")
+		"select scenarios by id or id prefix, such as redirection/moved; may be repeated")
+	flags.StringSliceVar(&f.levels, "level", nil, "select scenarios by level: must, should or may; may be repeated")
+	flags.IntVar(&f.rung, "rung", 0, "select one rung of the ladder, such as 39")
+	flags.IntVar(&f.upTo, "up-to", 0, "select all rungs of the ladder up to this one, such as 42")
+	flags.SetNormalizeFunc(phaseAsRung)
+}
+
+// phaseAsRung makes --phase an alias of --rung.
+func phaseAsRung(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	if name == "phase" {
+		return "rung"
+	}
+	return pflag.NormalizedName(name)
 }
 
 func (f *filter) options() steps.Options {
 	options := f.unfiltered()
-	options.Tags, options.IDs, options.Phase, options.UpTo = f.tags, f.ids, f.phase, f.upTo
+	options.Tags, options.IDs, options.Phase, options.UpTo = f.tags, f.ids, f.rung, f.upTo
 	for _, level := range f.levels {
 		options.Levels = append(options.Levels, reports.Level(level))
 	}
@@ -65,7 +74,7 @@ func (f *filter) words() string {
 	say("tags", "'"+f.tags+"'", f.tags != "")
 	say("id", strings.Join(f.ids, ","), len(f.ids) > 0)
 	say("level", strings.Join(f.levels, ","), len(f.levels) > 0)
-	say("phase", f.phase, f.phase != 0)
+	say("rung", f.rung, f.rung != 0)
 	say("up-to", f.upTo, f.upTo != 0)
 	return strings.Join(parts, " ")
 }

@@ -16,7 +16,7 @@ func List() *cobra.Command {
 	var f filter
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the scenarios: id, phase of the ladder, level, what they need, title",
+		Short: "List the scenarios with their id, rung, level, required abilities and title",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cases, err := steps.List(f.options())

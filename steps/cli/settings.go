@@ -17,7 +17,7 @@ import (
 const SettingsFile = "clusterspec.yaml"
 
 // selecting lists the flags that select scenarios.
-var selecting = []string{"id", "tags", "level", "phase", "up-to"}
+var selecting = []string{"id", "tags", "level", "rung", "up-to"}
 
 // readSettings reads flags from the settings file and from the declaration, which may apply to a part of the suite
 // only. The command line takes precedence. It prints which settings were read.
@@ -53,16 +53,16 @@ func (f *runFlags) takeFrom(cmd *cobra.Command, name string) error {
 	}
 	var taken []string
 	for _, s := range file.Settings {
-		flag := s.Flag()
-		if cmd.Flags().Lookup(flag) == nil || cmd.Flags().Changed(flag) {
+		flag := cmd.Flags().Lookup(s.Flag())
+		if flag == nil || flag.Changed {
 			continue
 		}
 		for _, value := range s.Values {
-			if err := cmd.Flags().Set(flag, value); err != nil {
+			if err := cmd.Flags().Set(flag.Name, value); err != nil {
 				return &steps.UsageError{Reason: fmt.Sprintf("%s:%d: %s: %v", name, s.Line, s.Name, err)}
 			}
 		}
-		f.fromFile = append(f.fromFile, flag)
+		f.fromFile = append(f.fromFile, flag.Name)
 		taken = append(taken, s.Name)
 	}
 	if isDeclaration && slices.Contains(taken, "targets") && f.known.declarationFile == "" {
@@ -90,7 +90,7 @@ func (f *runFlags) dropFileSelection(cmd *cobra.Command) bool {
 		"id":    func() { f.ids = nil },
 		"tags":  func() { f.tags = "" },
 		"level": func() { f.levels = nil },
-		"phase": func() { f.phase = 0 },
+		"rung":  func() { f.rung = 0 },
 		"up-to": func() { f.upTo = 0 },
 	} {
 		if !byHand(flag) {
