@@ -157,7 +157,7 @@ const server = "exec:redis-server --port {port} --bind 127.0.0.1 127.0.0.2 127.0
 // TestCommandsWork runs the commands that findings suggest for all nodes, with connection options.
 func TestCommandsWork(t *testing.T) {
 	r := startTestCluster(t, "redis-server", 1)
-	p := &picture{Facts: &Facts{Asked: r.nodes[0].Addr()}, options: Options{CLI: "--user default --pass any"}}
+	p := &clusterView{Facts: &Facts{Asked: r.nodes[0].Addr()}, options: Options{CLI: "--user default --pass any"}}
 	r.do(0, "ACL", "SETUSER", "default", "on", ">any")
 	for command, answer := range map[string]string{
 		p.call("CONFIG SET %s %d", "cluster-node-timeout", 2345): ": OK\n",

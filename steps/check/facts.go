@@ -1,8 +1,8 @@
 // Package check examines whether a running cluster is healthy. It only reads.
 //
-//	look.go      queries all nodes at the same time; the only file that uses the network or the clock
+//	collect.go   queries all nodes at the same time; the only file that uses the network or the clock
 //	facts.go     the replies of the nodes
-//	picture.go   combines all replies into one view of the cluster
+//	view.go      combines all replies into one view of the cluster
 //	findings.go  the type of a finding, and the list of all rules
 //	rules_*.go   the rules, one function each
 //	lose.go      predicts the loss of nodes
@@ -24,7 +24,7 @@ type Facts struct {
 	Took  time.Duration
 	Nodes []Node
 
-	salt string // for the marks that replace secrets
+	salt string // for the hashes that replace secrets
 }
 
 // Node has the answers of one node, or why it did not answer.
@@ -38,9 +38,9 @@ type Node struct {
 	View      []wire.NodeLine   // its CLUSTER NODES
 	State     map[string]string // its CLUSTER INFO
 	Info      map[string]string // its INFO
-	Options   map[string]string // its CONFIG GET *, with marks instead of secrets; equal secrets have equal marks
+	Options   map[string]string // its CONFIG GET *, with salted hashes instead of secrets
 	Busy      []SlotLoad        // its busiest slots in CLUSTER SLOT-STATS
-	Refused   map[string]string // refused commands with its errors
+	Refused   map[string]string // refused commands with their errors
 	// CertificateEnds is when the first certificate in the chain of its port expires; zero without TLS.
 	CertificateEnds time.Time
 

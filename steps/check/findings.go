@@ -34,20 +34,20 @@ type Finding struct {
 	Nodes []string `json:"nodes,omitempty"`
 	Link  string   `json:"link"`
 
-	key       string // identifies the same finding in the next examination
+	key       string // identifies the same finding in the next check
 	momentary bool   // depends on a momentary value, so it may disappear whatever the rule says
 }
 
 // Page is the address of the documentation of findings, each under its id.
 const Page = "https://github.com/clusterspec/clusterspec/blob/main/docs/check.md"
 
-// rule finds one kind of finding. If passing is set, the finding may disappear by itself while a cluster changes, and
-// is reported only if repeated examinations have it.
+// rule finds one kind of finding. If transient is set, the finding may disappear by itself while a cluster changes, and
+// is reported only if repeated checks confirm it.
 type rule struct {
-	id      string
-	passing bool
-	why     string
-	find    func(*picture) []Finding
+	id        string
+	transient bool
+	why       string
+	find      func(*clusterView) []Finding
 }
 
 // rules returns all rules in the order in which findings are shown.
@@ -63,7 +63,7 @@ func Rules() (ids []string) {
 	return ids
 }
 
-// Options say how to judge a cluster.
+// Options configure a check.
 type Options struct {
 	// Zones maps hosts or addresses to zones. It takes precedence over the zones that nodes report.
 	Zones map[string]string
@@ -104,8 +104,8 @@ func (o *Options) zoneOf(m *member) string {
 		m.option("availability-zone"))
 }
 
-// judge applies all rules.
-func judge(p *picture) (found []Finding) {
+// applyRules returns the findings of all rules, the worst first.
+func applyRules(p *clusterView) (found []Finding) {
 	for _, r := range rules() {
 		if slices.Contains(p.options.Accept, r.id) {
 			continue
@@ -120,31 +120,31 @@ func judge(p *picture) (found []Finding) {
 	return found
 }
 
-// passes reports whether the finding may disappear by itself.
-func (f *Finding) passes() bool {
+// isTransient reports whether the finding may disappear by itself.
+func (f *Finding) isTransient() bool {
 	i := slices.IndexFunc(rules(), func(r rule) bool { return r.id == f.ID })
-	return f.momentary || i >= 0 && rules()[i].passing
+	return f.momentary || i >= 0 && rules()[i].transient
 }
 
 // cli returns a redis-cli command line for a node.
-func (p *picture) cli(m *member, format string, args ...any) string {
+func (p *clusterView) cli(m *member, format string, args ...any) string {
 	return p.cliTo(m.Addr, format, args...)
 }
 
-func (p *picture) cliTo(addr, format string, args ...any) string {
+func (p *clusterView) cliTo(addr, format string, args ...any) string {
 	host, port, _ := net.SplitHostPort(addr)
 	return strings.Join(strings.Fields("redis-cli -h "+host+" -p "+port+" "+p.options.CLI), " ") + " " +
 		fmt.Sprintf(format, args...)
 }
 
 // manager returns a redis-cli --cluster command line.
-func (p *picture) manager(command string) string {
+func (p *clusterView) manager(command string) string {
 	return strings.TrimSpace("redis-cli --cluster " + command + " " + p.Asked + " " + p.options.CLI)
 }
 
 // call returns the command line that sends a command to every node. The command comes before the options, because
 // redis-cli --cluster ignores arguments after them.
-func (p *picture) call(format string, args ...any) string {
+func (p *clusterView) call(format string, args ...any) string {
 	return strings.TrimSpace("redis-cli --cluster call " + p.Asked + " " + fmt.Sprintf(format, args...) + " " +
 		p.options.CLI)
 }

@@ -40,7 +40,7 @@ const defaultNodeTimeout = 15 * time.Second
 
 // Lose predicts the loss of a host, a zone or a node: "host:10.0.0.5", "zone:b", "node:10.0.0.5:7000".
 func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
-	p := newPicture(f, o)
+	p := newClusterView(f, o)
 	in, nodes, err := p.placeNamed(of)
 	if err != nil {
 		return nil, err
@@ -70,13 +70,13 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 	}
 	for i, s := range p.shards {
 		if lost[i][0] {
-			heirs := slices.DeleteFunc(slices.Clone(s.replicas), gone)
-			l.Shards = append(l.Shards, l.gap(s, heirs, len(p.shards), after[i]))
+			survivors := slices.DeleteFunc(slices.Clone(s.replicas), gone)
+			l.Shards = append(l.Shards, l.gap(s, survivors, len(p.shards), after[i]))
 		}
 	}
 	switch {
 	case l.Left < l.Needed:
-		l.Stopped = "all slots: without a majority of the primaries the rest stops as well"
+		l.Stopped = "all slots: the remaining primaries are not a majority"
 	case strict && !l.Served():
 		l.Stopped = "all slots: cluster-require-full-coverage is yes"
 	}
@@ -84,7 +84,7 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 }
 
 // placeNamed returns a condition for the nodes in a place, written as for Lose, and their addresses.
-func (p *picture) placeNamed(of string) (in func(*member) bool, nodes []string, err error) {
+func (p *clusterView) placeNamed(of string) (in func(*member) bool, nodes []string, err error) {
 	kind, name, _ := strings.Cut(of, ":")
 	in = map[string]func(*member) bool{
 		"host": func(m *member) bool { return m.Host == name || m.Hostname == name && name != "" },
@@ -92,7 +92,7 @@ func (p *picture) placeNamed(of string) (in func(*member) bool, nodes []string, 
 		"node": func(m *member) bool { return m.Addr == name || m.ID == name },
 	}[kind]
 	if in == nil {
-		return nil, nil, fmt.Errorf("--lose %s: say host:ADDRESS, zone:NAME or node:HOST:PORT", of)
+		return nil, nil, fmt.Errorf("--lose %s: expected host:ADDRESS, zone:NAME or node:HOST:PORT", of)
 	}
 	for _, m := range p.members {
 		if in(m) {
@@ -100,32 +100,32 @@ func (p *picture) placeNamed(of string) (in func(*member) bool, nodes []string, 
 		}
 	}
 	if len(nodes) == 0 {
-		return nil, nil, fmt.Errorf("--lose %s: no node is there; there are %s", of, p.places(kind))
+		return nil, nil, fmt.Errorf("--lose %s: no node matches; found %s", of, p.places(kind))
 	}
 	return in, nodes, nil
 }
 
-// gap describes a shard that loses its primary. heirs are the replicas that are left. after is how long the shard is
+// gap describes a shard that loses its primary. survivors are the replicas that are left. after is how long the shard is
 // without a primary in the simulation; 0: unknown, negative: it does not recover.
-func (l *Loss) gap(s *shard, heirs []*member, shards int, after time.Duration) Gap {
+func (l *Loss) gap(s *shard, survivors []*member, shards int, after time.Duration) Gap {
 	gap := Gap{Primary: s.primary.Addr, Slots: s.primary.SlotCount()}
 	switch {
 	case len(s.replicas) == 0:
 		gap.Why = "it has no replica"
-	case len(heirs) == 0:
-		gap.Why = "its replicas are lost as well"
+	case len(survivors) == 0:
+		gap.Why = "its replicas are lost too"
 	case l.Left < l.Needed:
-		gap.Why = fmt.Sprintf("%d of %d primaries are left, and %d have to agree", l.Left, shards, l.Needed)
+		gap.Why = fmt.Sprintf("%d of %d primaries are left, but a failover needs %d", l.Left, shards, l.Needed)
 	case after < 0:
 		gap.Why = "no replica took over in the simulation"
 	default:
-		gap.By, gap.Millis = names(heirs), after.Milliseconds()
+		gap.By, gap.Millis = names(survivors), after.Milliseconds()
 	}
 	return gap
 }
 
 // places lists the hosts, zones or nodes that can be lost.
-func (p *picture) places(kind string) string {
+func (p *clusterView) places(kind string) string {
 	var all []string
 	for _, m := range p.members {
 		place := map[string]string{"host": m.Host, "zone": m.zone, "node": m.Addr}[kind]
@@ -134,7 +134,7 @@ func (p *picture) places(kind string) string {
 		}
 	}
 	if len(all) == 0 {
-		return "no zones that are known: name them with --zone NAME=HOST,HOST"
+		return "no zones: define them with --zone NAME=HOST,HOST"
 	}
 	return list(all)
 }
@@ -156,7 +156,7 @@ func (l *Loss) text() string {
 	}
 	switch {
 	case l.Stopped != "":
-		fmt.Fprintf(&b, "  then nobody serves %s\n", l.Stopped)
+		fmt.Fprintf(&b, "  the cluster then stops serving %s\n", l.Stopped)
 	case len(l.Shards) == 0:
 		b.WriteString("  all slots are served throughout\n")
 	}

@@ -42,8 +42,8 @@ func TestLose(t *testing.T) {
 			[]Gap{{Primary: "10.0.0.3:6379", Slots: 5461, Why: "it has no replica"}}},
 		{"node:10.0.0.3:6380", after(time.Second), 3, []Gap{}},
 		{"zone:x", after(time.Second), 1, []Gap{
-			{Primary: "10.0.0.1:6379", Slots: 5461, Why: "its replicas are lost as well"},
-			{Primary: "10.0.0.2:6379", Slots: 5462, Why: "1 of 3 primaries are left, and 2 have to agree"},
+			{Primary: "10.0.0.1:6379", Slots: 5461, Why: "its replicas are lost too"},
+			{Primary: "10.0.0.2:6379", Slots: 5462, Why: "1 of 3 primaries are left, but a failover needs 2"},
 		}},
 	} {
 		l, err := Lose(facts, options, test.of, test.simulate)
@@ -52,8 +52,8 @@ func TestLose(t *testing.T) {
 		}
 	}
 	for of, want := range map[string]string{
-		"rack:5":        "--lose rack:5: say host:ADDRESS, zone:NAME or node:HOST:PORT",
-		"host:10.0.0.9": "--lose host:10.0.0.9: no node is there; there are 10.0.0.1, 10.0.0.2 and 10.0.0.3",
+		"rack:5":        "--lose rack:5: expected host:ADDRESS, zone:NAME or node:HOST:PORT",
+		"host:10.0.0.9": "--lose host:10.0.0.9: no node matches; found 10.0.0.1, 10.0.0.2 and 10.0.0.3",
 	} {
 		if _, err := Lose(facts, options, of, nil); err == nil || err.Error() != want {
 			t.Errorf("%s: %v", of, err)

@@ -15,9 +15,9 @@ func (r *Report) Registry() *prometheus.Registry {
 		all.MustRegister(g)
 		return g
 	}
-	gauge("clusterspec_check_seconds", "How long the look took.").WithLabelValues().Set(float64(r.Millis) / 1000)
+	gauge("clusterspec_check_seconds", "Duration of the check.").WithLabelValues().Set(float64(r.Millis) / 1000)
 	gauge("clusterspec_check_timestamp_seconds",
-		"When it began.").WithLabelValues().Set(float64(r.At.UnixMilli()) / 1000)
+		"Start time of the check.").WithLabelValues().Set(float64(r.At.UnixMilli()) / 1000)
 	gauge("clusterspec_cluster_healthy",
 		"1 if there is no problem and no risk.").WithLabelValues().Set(truth(r.Healthy()))
 	nodes := gauge("clusterspec_cluster_nodes", "Nodes that the cluster knows, by whether they answered.", "answered")
@@ -31,7 +31,7 @@ func (r *Report) Registry() *prometheus.Registry {
 	slots := gauge("clusterspec_shard_slots", "Slots of a shard.", "primary")
 	keys := gauge("clusterspec_shard_keys", "Keys of a shard.", "primary")
 	bytes := gauge("clusterspec_shard_memory_bytes", "Memory that the primary of a shard uses.", "primary")
-	ops := gauge("clusterspec_shard_ops_per_second", "Commands a second on the primary of a shard.", "primary")
+	ops := gauge("clusterspec_shard_ops_per_second", "Commands per second on the primary of a shard.", "primary")
 	replicas := gauge("clusterspec_shard_replicas", "Replicas of a shard.", "primary")
 	for _, s := range r.Shards {
 		slots.WithLabelValues(s.Primary).Set(float64(s.Slots))

@@ -63,7 +63,7 @@ func Check(ctx context.Context, addrs []string, limit time.Duration, o Options) 
 	}
 	r := Judge(facts, o)
 	for _, pause := range pauses {
-		if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.passes() }) {
+		if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.isTransient() }) {
 			break
 		}
 		select {
@@ -71,12 +71,12 @@ func Check(ctx context.Context, addrs []string, limit time.Duration, o Options) 
 			return nil, context.Cause(ctx)
 		case <-time.After(pause):
 		}
-		if facts, err = lookAgain(ctx, addrs, limit, facts); err != nil {
+		if facts, err = collect(ctx, addrs, limit, facts); err != nil {
 			return nil, err
 		}
 		again := Judge(facts, o)
 		again.Findings = slices.DeleteFunc(again.Findings, func(f Finding) bool {
-			return f.passes() &&
+			return f.isTransient() &&
 				!slices.ContainsFunc(r.Findings, func(before Finding) bool { return before.key == f.key })
 		})
 		r = again
@@ -90,11 +90,11 @@ func Judge(f *Facts, o Options) *Report {
 	if o.Limits == (Limits{}) {
 		o.Limits = DefaultLimits()
 	}
-	p := newPicture(f, o)
+	p := newClusterView(f, o)
 	r := &Report{
 		Schema: Schema, Asked: f.Asked, At: f.At, Millis: f.Took.Milliseconds(),
 		Nodes: len(p.members), Answered: len(p.running()),
-		Findings: judge(p), Unjudged: p.unjudged(), Shards: []Shard{},
+		Findings: applyRules(p), Unjudged: p.unjudged(), Shards: []Shard{},
 	}
 	if r.Findings == nil {
 		r.Findings = []Finding{}
@@ -151,17 +151,17 @@ func (m *member) keyspace(field string) (sum int64) {
 }
 
 // unjudged lists the commands that nodes refused, once for equal errors.
-func (p *picture) unjudged() (all []string) {
-	means := map[string]string{
-		"CONFIG GET":         "options were not looked at",
-		"INFO":               "versions, replication, memory and load were not looked at",
-		"CLUSTER INFO":       "cluster_state was not looked at",
-		"CLUSTER SLOT-STATS": "", // later versions have it
+func (p *clusterView) unjudged() (all []string) {
+	skipped := map[string]string{
+		"CONFIG GET":         "options were not checked",
+		"INFO":               "versions, replication, memory and load were not checked",
+		"CLUSTER INFO":       "cluster_state was not checked",
+		"CLUSTER SLOT-STATS": "", // only newer versions have it
 	}
 	for _, m := range p.running() {
 		for command, reply := range m.facts.Refused {
-			if text := means[command]; text != "" {
-				if line := fmt.Sprintf("%s: %s is answered by %q", text, command, reply); !slices.Contains(all, line) {
+			if text := skipped[command]; text != "" {
+				if line := fmt.Sprintf("%s: %s returned %q", text, command, reply); !slices.Contains(all, line) {
 					all = append(all, line)
 				}
 			}
@@ -169,9 +169,9 @@ func (p *picture) unjudged() (all []string) {
 	}
 	slices.Sort(all)
 	if len(p.members) > 1 && p.onOneHost() {
-		line := "all nodes are on one host, " + p.members[0].place() + ": what the loss of a host does was not judged"
+		line := "all nodes are on one host, " + p.members[0].place() + ": the effect of losing a host was not checked"
 		if isLoopback(p.members[0].Host) {
-			line = "all nodes are on this machine: what the loss of a host does was not judged"
+			line = "all nodes are on this machine: the effect of losing a host was not checked"
 		}
 		all = append(all, line)
 	}
@@ -205,7 +205,7 @@ func (r *Report) summary() string {
 // headline counts the findings by severity.
 func (r *Report) headline() string {
 	if len(r.Findings) == 0 {
-		return "healthy: nothing was found"
+		return "healthy: no findings"
 	}
 	var parts []string
 	for _, severity := range []Severity{Problem, Risk, Advice} {
@@ -218,7 +218,7 @@ func (r *Report) headline() string {
 		switch {
 		case n == 0:
 		case severity == Advice:
-			parts = append(parts, fmt.Sprintf("%d to think about", n))
+			parts = append(parts, count(n, "suggestion"))
 		default:
 			parts = append(parts, count(n, string(severity)))
 		}

@@ -8,17 +8,18 @@ import (
 // loadRules are about load and its distribution.
 func loadRules() []rule {
 	return []rule{
-		{"memory-full", false, "When it is full, writes are refused with OOM, or keys are evicted.", memoryFull},
-		{"memory-unlimited", false, "Without maxmemory a node grows until the system ends it.", memoryUnlimited},
-		{"clients-full", false, "Clients beyond maxclients are turned away.", clientsFull},
+		{"memory-full", false, "At maxmemory, writes fail with OOM or keys are evicted.", memoryFull},
+		{"memory-unlimited", false,
+			"Without maxmemory a node grows until the operating system kills it.", memoryUnlimited},
+		{"clients-full", false, "Clients beyond maxclients are rejected.", clientsFull},
 		{"uneven", false, "The fullest shard is the first to reach its limit, while the others have room.", uneven},
-		{"no-slots", true, "It holds no keys and has no vote: it does nothing but cost.", noSlots},
-		{"slot-hot", false, "All keys of a slot are on one node, whatever the number of nodes: more nodes do not help.",
+		{"no-slots", true, "It uses resources, but holds no keys and has no vote.", noSlots},
+		{"slot-hot", false, "A slot is always served by one primary, so adding nodes does not help.",
 			slotHot},
 	}
 }
 
-func memoryFull(p *picture) (found []Finding) {
+func memoryFull(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		used, limit := m.number("used_memory"), m.number("maxmemory")
 		if limit == 0 || used < limit*p.options.Limits.MemoryShare {
@@ -26,18 +27,20 @@ func memoryFull(p *picture) (found []Finding) {
 		}
 		f := Finding{
 			Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf(
-				"%s uses %s of its %s, and has policy %s", m.Addr, size(used), size(limit), m.info("maxmemory_policy")),
-			Do: []string{"add shards, or give it more: " + p.cli(m, "CONFIG SET maxmemory %.0fmb", 1.5*limit/(1<<20))},
+				"%s uses %s of its maxmemory of %s; the policy is %s",
+				m.Addr, size(used), size(limit), m.info("maxmemory_policy")),
+			Do: []string{"add shards, or raise the " +
+				"limit: " + p.cli(m, "CONFIG SET maxmemory %.0fmb", 1.5*limit/(1<<20))},
 		}
 		if m.info("maxmemory_policy") != "noeviction" {
-			f.Severity, f.Sure = Advice, "a cache is meant to be full"
+			f.Severity, f.Sure = Advice, "this is normal for a cache"
 		}
 		found = append(found, f)
 	}
 	return found
 }
 
-func memoryUnlimited(p *picture) (found []Finding) {
+func memoryUnlimited(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		used, system := m.number("used_memory"), m.number("total_system_memory")
 		if m.number("maxmemory") > 0 || system == 0 || used < system*p.options.Limits.MemoryShare {
@@ -45,14 +48,14 @@ func memoryUnlimited(p *picture) (found []Finding) {
 		}
 		found = append(found, Finding{
 			Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf(
-				"%s uses %s of the machine's %s, and has no limit", m.Addr, size(used), size(system)),
+				"%s uses %s of the machine's %s, and has no maxmemory", m.Addr, size(used), size(system)),
 			Do: []string{p.cli(m, "CONFIG SET maxmemory %.0fmb", system*0.75/(1<<20))},
 		})
 	}
 	return found
 }
 
-func clientsFull(p *picture) (found []Finding) {
+func clientsFull(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		// maxclients includes the links of the bus
 		clients, limit := m.number("connected_clients")+m.number("cluster_connections"), m.number("maxclients")
@@ -69,7 +72,7 @@ func clientsFull(p *picture) (found []Finding) {
 }
 
 // requests is the only measure that changes from one moment to the next.
-const requests = "requests a second"
+const requests = "requests per second"
 
 // measures lists what can be distributed unevenly.
 func measures(l Limits) []struct {
@@ -87,12 +90,12 @@ func measures(l Limits) []struct {
 	}{
 		{"slots", 0, func(m *member) float64 { return float64(m.SlotCount()) }, plain},
 		{"keys", l.EvenKeys, func(m *member) float64 { return float64(m.keys()) }, plain},
-		{"bytes of memory", l.EvenBytes, func(m *member) float64 { return m.number("used_memory") }, size},
+		{"of memory", l.EvenBytes, func(m *member) float64 { return m.number("used_memory") }, size},
 		{requests, l.EvenOps, func(m *member) float64 { return m.number("instantaneous_ops_per_sec") }, plain},
 	}
 }
 
-func uneven(p *picture) (found []Finding) {
+func uneven(p *clusterView) (found []Finding) {
 	if len(p.shards) < 2 {
 		return nil
 	}
@@ -113,7 +116,7 @@ func uneven(p *picture) (found []Finding) {
 		f := Finding{
 			Severity: Advice, Nodes: addrs(fullest),
 			key: measure.what + fullest.ID, momentary: measure.what == requests,
-			What: fmt.Sprintf("%s has %s %s, %.1f times as much as a shard on average", fullest.Addr,
+			What: fmt.Sprintf("%s has %s %s, %.1f times the average per shard", fullest.Addr,
 				measure.text(most), measure.what, most/mean),
 			Do: []string{p.manager("rebalance")},
 		}
@@ -127,16 +130,16 @@ func uneven(p *picture) (found []Finding) {
 }
 
 // unevenAt returns how many times the mean is too much. With few shards, no shard can have many times the mean.
-func (p *picture) unevenAt() float64 {
+func (p *clusterView) unevenAt() float64 {
 	return min(p.options.Limits.Uneven, 1+float64(len(p.shards)-1)/2)
 }
 
-func noSlots(p *picture) (found []Finding) {
+func noSlots(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		if m.isPrimary() && m.SlotCount() == 0 && len(p.shards) > 0 {
 			found = append(found, Finding{
 				Severity: Advice, Nodes: addrs(m), key: m.ID, What: m.Addr + " is a primary without slots",
-				Do: []string{"give it some: " + p.manager("rebalance") + " --cluster-use-empty-masters",
+				Do: []string{"give it slots: " + p.manager("rebalance") + " --cluster-use-empty-masters",
 					"or make it a replica: " + p.cli(m, "CLUSTER REPLICATE %s", p.shards[0].primary.ID)},
 			})
 		}
@@ -144,17 +147,17 @@ func noSlots(p *picture) (found []Finding) {
 	return found
 }
 
-func slotHot(p *picture) (found []Finding) {
+func slotHot(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		up := time.Duration(m.number("uptime_in_seconds")) * time.Second
 		for _, s := range m.facts.Busy {
 			if share := s.CPU.Seconds() / max(1, up.Seconds()); share >= p.options.Limits.SlotCPU {
 				found = append(found, Finding{
 					Severity: Risk, Nodes: addrs(m), key: fmt.Sprint(s.Slot),
-					What: fmt.Sprintf("slot %d keeps %s busy for %.0f %% of the time, with %s", s.Slot, m.Addr,
+					What: fmt.Sprintf("slot %d keeps %s busy %.0f %% of the time; it has %s", s.Slot, m.Addr,
 						100*share, count(int(s.Keys), "key")),
 					Do: []string{p.cli(m, "CLUSTER GETKEYSINSLOT %d 10", s.Slot),
-						"spread the work over several keys, without a common {tag}"},
+						"spread the load over several keys without a common {tag}"},
 				})
 			}
 		}

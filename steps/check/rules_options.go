@@ -13,20 +13,20 @@ import (
 func optionRules() []rule {
 	return []rule{
 		{"versions-differ", false,
-			"While versions are mixed, what only the newer one knows does not work everywhere, and its data may not " +
-				"load on the older one.", versionsDiffer},
-		{"options-differ", false, "After a failover the cluster behaves in another way than before.", optionsDiffer},
+			"Features of the newer version do not work on all nodes, and its data may not load on the older one.",
+			versionsDiffer},
+		{"options-differ", false, "The cluster may behave differently after a failover.", optionsDiffer},
 		{"node-timeout-short", false,
-			"A node that stands still for longer than the node timeout is replaced though nothing is wrong with it.",
+			"A healthy node that stalls for longer than the node timeout is failed over.",
 			nodeTimeoutShort},
 		{"memory-no-policy", false,
-			"A cluster that is used as a cache refuses writes when it is full, instead of evicting old keys.",
+			"When the cache is full, it rejects writes instead of evicting old keys.",
 			memoryNoPolicy},
-		{"certificate-ends", false, "From then on neither clients nor the other nodes can connect.", certificateEnds},
+		{"certificate-ends", false, "Once it expires, neither clients nor other nodes can connect.", certificateEnds},
 	}
 }
 
-func versionsDiffer(p *picture) []Finding {
+func versionsDiffer(p *clusterView) []Finding {
 	byVersion := map[string][]*member{}
 	for _, m := range p.running() {
 		if v := m.version(); v != "" {
@@ -41,7 +41,7 @@ func versionsDiffer(p *picture) []Finding {
 		parts = append(parts, fmt.Sprintf("%s on %s", v, names(byVersion[v])))
 	}
 	return []Finding{{Severity: Risk, What: "the nodes have different versions: " + strings.Join(parts, ", "),
-		Sure: "in the middle of an upgrade this is as it should be", Do: []string{"finish the upgrade"}}}
+		Sure: "this is normal during an upgrade", Do: []string{"finish the upgrade"}}}
 }
 
 // version returns the server's name and version: "redis 7.0.15", "valkey 9.1.0".
@@ -54,9 +54,9 @@ func (m *member) version() string {
 	return server + " " + version
 }
 
-// ownOptions lists options that differ between nodes by nature, or that repeat another one. A name that ends in a dash
+// perNodeOptions lists options that differ between nodes by nature, or that repeat another one. A name that ends in a dash
 // is a prefix.
-var ownOptions = []string{
+var perNodeOptions = []string{
 	"port", "tls-port", "cluster-port", "bind", "bind-source-addr", "dir", "logfile", "pidfile", "unixsocket",
 	"dbfilename", "appendfilename", "appenddirname", "aclfile", "cluster-config-file",
 	"cluster-announce-", "slave-announce-", "replica-announce-", "slaveof", "replicaof", "primaryof", "tls-cert-file",
@@ -66,8 +66,8 @@ var ownOptions = []string{
 	"aof-rewrite-cpulist", "bgsave-cpulist", "proc-title-template", "cluster-slot-stats-enabled",
 }
 
-func isOwn(name string) bool {
-	return slices.ContainsFunc(ownOptions, func(own string) bool {
+func isPerNode(name string) bool {
+	return slices.ContainsFunc(perNodeOptions, func(own string) bool {
 		return name == own || strings.HasSuffix(own, "-") && strings.HasPrefix(name, own)
 	})
 }
@@ -77,11 +77,11 @@ var olderNames = map[string]string{
 	"slave-": "replica-", "-slave-": "-replica-", "-slaves-": "-replicas-", "ziplist": "listpack",
 }
 
-func optionsDiffer(p *picture) []Finding {
+func optionsDiffer(p *clusterView) []Finding {
 	values := map[string]map[string][]*member{}
 	for _, m := range p.running() {
 		for name, value := range m.facts.Options {
-			if isOwn(name) {
+			if isPerNode(name) {
 				continue
 			}
 			if values[name] == nil {
@@ -99,9 +99,9 @@ func optionsDiffer(p *picture) []Finding {
 	if len(differ) == 0 {
 		return nil
 	}
-	const told = 4
-	var parts, odd []string
-	for _, name := range differ[:min(told, len(differ))] {
+	const shown = 4
+	var parts, outliers []string
+	for _, name := range differ[:min(shown, len(differ))] {
 		common := ""
 		for value, members := range values[name] {
 			if best := values[name][common]; len(members) > len(best) || len(members) == len(best) && value < common {
@@ -113,18 +113,18 @@ func optionsDiffer(p *picture) []Finding {
 				parts = append(parts,
 					fmt.Sprintf("%s is %q on %s and %q on %s", name, value, names(values[name][value]), common,
 						countOthers(values[name][common])))
-				odd = append(odd, addrs(values[name][value]...)...)
+				outliers = append(outliers, addrs(values[name][value]...)...)
 			}
 		}
 	}
-	if more := len(differ) - told; more > 0 {
+	if more := len(differ) - shown; more > 0 {
 		parts = append(parts, count(more, "more option"))
 	}
-	slices.Sort(odd)
+	slices.Sort(outliers)
 	return []Finding{{
-		Severity: Risk, Nodes: slices.Compact(odd), What: strings.Join(parts, "; "),
+		Severity: Risk, Nodes: slices.Compact(outliers), What: strings.Join(parts, "; "),
 		Do: []string{p.call("CONFIG SET %s VALUE", differ[0]),
-			"and change the configuration files, or type CONFIG REWRITE on each node"},
+			"and update the configuration files, or run CONFIG REWRITE on each node"},
 	}}
 }
 
@@ -144,8 +144,8 @@ func isOlderName(name string, values map[string]map[string][]*member) bool {
 	return false
 }
 
-// nodeTimeoutShort compares the node timeout with the longest known delays of each node.
-func nodeTimeoutShort(p *picture) (found []Finding) {
+// nodeTimeoutShort compares the node timeout with the longest orElse delays of each node.
+func nodeTimeoutShort(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		millis := numberIn(m.option("cluster-node-timeout"))
 		timeout := time.Duration(millis) * time.Millisecond
@@ -155,7 +155,7 @@ func nodeTimeoutShort(p *picture) (found []Finding) {
 		case fork > timeout/2:
 			found = append(found, Finding{
 				Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf(
-					"%s stood still for %v when it last forked, and its node timeout is %v", m.Addr,
+					"%s stalled for %v during its last fork, and its node timeout is %v", m.Addr,
 					fork.Round(time.Millisecond), timeout),
 				Do: []string{p.call("CONFIG SET cluster-node-timeout %d", 4*fork.Milliseconds())},
 			})
@@ -164,7 +164,7 @@ func nodeTimeoutShort(p *picture) (found []Finding) {
 				Severity: Risk, Nodes: addrs(m),
 				What: fmt.Sprintf("%s took %v to answer PING, and its node timeout is %v",
 					m.Addr, m.facts.RoundTrip.Round(time.Millisecond), timeout),
-				Sure: "measured once, from here",
+				Sure: "measured only once, from this machine",
 				Do: []string{p.cli(m, "--latency"),
 					p.call("CONFIG SET cluster-node-timeout %d", 4*m.facts.RoundTrip.Milliseconds())},
 			})
@@ -180,7 +180,7 @@ func numberIn(text string) float64 {
 }
 
 // memoryNoPolicy finds caches, whose keys mostly expire, that cannot evict keys.
-func memoryNoPolicy(p *picture) []Finding {
+func memoryNoPolicy(p *clusterView) []Finding {
 	var caches []*member
 	for _, s := range p.shards {
 		m := s.primary
@@ -198,12 +198,12 @@ func memoryNoPolicy(p *picture) []Finding {
 		Nodes:    addrs(caches...), What: fmt.Sprintf(
 			"maxmemory is set and maxmemory-policy is noeviction on %s, where nearly all keys expire",
 			names(caches)),
-		Sure: "for data that must not be lost it is right",
+		Sure: "noeviction is correct if the data must not be lost",
 		Do:   []string{p.call("CONFIG SET maxmemory-policy allkeys-lru")},
 	}}
 }
 
-func certificateEnds(p *picture) (found []Finding) {
+func certificateEnds(p *clusterView) (found []Finding) {
 	byEnd := map[time.Time][]*member{}
 	for _, m := range p.running() {
 		if end := m.facts.CertificateEnds; !end.IsZero() && end.Sub(p.At) < p.options.Limits.Certificate {
@@ -214,14 +214,14 @@ func certificateEnds(p *picture) (found []Finding) {
 		members := byEnd[end]
 		f := Finding{
 			Severity: Risk, Nodes: addrs(members...), key: end.String(),
-			What: fmt.Sprintf("the certificate of %s ends in %s, on %s", names(members), days(end.Sub(p.At)),
+			What: fmt.Sprintf("the certificate of %s expires in %s, on %s", names(members), days(end.Sub(p.At)),
 				end.UTC().Format("2 January 2006 15:04 UTC")),
-			Do: []string{"put new files in their place, then " + p.cli(members[0], "CONFIG SET tls-cert-file %s",
-				known(members[0].option("tls-cert-file"), "FILE"))},
+			Do: []string{"replace the certificate files, then " + p.cli(members[0], "CONFIG SET tls-cert-file %s",
+				orElse(members[0].option("tls-cert-file"), "FILE"))},
 		}
 		if end.Before(p.At) {
 			f.Severity, f.What = Problem,
-				fmt.Sprintf("the certificate of %s ended on %s", names(members),
+				fmt.Sprintf("the certificate of %s expired on %s", names(members),
 					end.UTC().Format("2 January 2006 15:04 UTC"))
 		}
 		found = append(found, f)

@@ -10,22 +10,22 @@ import (
 // placeRules are about losing a host or a zone.
 func placeRules() []rule {
 	return []rule{
-		{"same-host", false, "When that host is lost, so are the primary and all that could replace it.", sameHost},
-		{"same-zone", false, "When that zone is lost, so are the primary and all that could replace it.", sameZone},
+		{"same-host", false, "If that host fails, the primary and all of its replicas are lost.", sameHost},
+		{"same-zone", false, "If that zone fails, the primary and all of its replicas are lost.", sameZone},
 		{"majority-host", false,
-			"Replicas take over only if most primaries agree. Without them nothing fails over, and the rest of the " +
-				"cluster stops too.", majorityHost},
+			"A failover needs a majority of the primaries. Without one, no replica takes over and the whole cluster " +
+				"stops.", majorityHost},
 		{"majority-zone", false,
-			"Replicas take over only if most primaries agree. Without them nothing fails over, and the rest of the " +
-				"cluster stops too.", majorityZone},
+			"A failover needs a majority of the primaries. Without one, no replica takes over and the whole cluster " +
+				"stops.", majorityZone},
 		{"few-primaries", false,
-			"Replicas take over only if most primaries agree, and the one that was lost counts: there have to be at " +
-				"least three.", fewPrimaries},
+			"A failover needs votes from a majority of all primaries, counting the failed one. That takes at least " +
+				"three.", fewPrimaries},
 	}
 }
 
 // onOneHost reports whether all nodes have the same address, as in a test cluster on one machine.
-func (p *picture) onOneHost() bool {
+func (p *clusterView) onOneHost() bool {
 	return !slices.ContainsFunc(p.members, func(m *member) bool { return m.place() != p.members[0].place() })
 }
 
@@ -33,12 +33,14 @@ func (m *member) hostPlace() string { return m.place() }
 
 func (m *member) zonePlace() string { return m.zone }
 
-func sameHost(p *picture) []Finding { return p.together((*member).hostPlace, "host", p.onOneHost()) }
+func sameHost(p *clusterView) []Finding {
+	return p.together((*member).hostPlace, "host", p.onOneHost())
+}
 
-func sameZone(p *picture) []Finding { return p.together((*member).zonePlace, "zone", false) }
+func sameZone(p *clusterView) []Finding { return p.together((*member).zonePlace, "zone", false) }
 
 // together finds shards whose nodes are all in the same place.
-func (p *picture) together(place func(*member) string, what string, skip bool) []Finding {
+func (p *clusterView) together(place func(*member) string, what string, skip bool) []Finding {
 	if skip {
 		return nil
 	}
@@ -57,20 +59,21 @@ func (p *picture) together(place func(*member) string, what string, skip bool) [
 		return nil
 	}
 	return []Finding{{
-		Severity: Risk, Nodes: addrs(all...), What: fmt.Sprintf("%s on one %s: %s", isOrAre(len(where), "shard"), what,
+		Severity: Risk, Nodes: addrs(all...), What: fmt.Sprintf(
+			"%s entirely in one %s: %s", isOrAre(len(where), "shard"), what,
 			strings.Join(where[:min(3, len(where))], "; ")),
-		Do: []string{"exchange replicas: " + p.cli(all[1], "CLUSTER REPLICATE ID-OF-A-PRIMARY-ELSEWHERE")},
+		Do: []string{"swap replicas: " + p.cli(all[1], "CLUSTER REPLICATE ID-OF-A-PRIMARY-ELSEWHERE")},
 	}}
 }
 
-func majorityHost(p *picture) []Finding {
+func majorityHost(p *clusterView) []Finding {
 	return p.majority((*member).hostPlace, "host", p.onOneHost())
 }
 
-func majorityZone(p *picture) []Finding { return p.majority((*member).zonePlace, "zone", false) }
+func majorityZone(p *clusterView) []Finding { return p.majority((*member).zonePlace, "zone", false) }
 
 // majority finds places whose loss leaves no majority of primaries.
-func (p *picture) majority(place func(*member) string, what string, skip bool) (found []Finding) {
+func (p *clusterView) majority(place func(*member) string, what string, skip bool) (found []Finding) {
 	if skip || len(p.shards) < 3 {
 		return nil
 	}
@@ -87,12 +90,12 @@ func (p *picture) majority(place func(*member) string, what string, skip bool) (
 		if left := len(p.shards) - len(in[here]); left < p.quorum() {
 			f := Finding{
 				Severity: Risk, Nodes: addrs(in[here]...), key: here,
-				What: fmt.Sprintf("%d of %d primaries are in %s %s: without it %d are left, and %d are needed",
+				What: fmt.Sprintf("%d of %d primaries are in %s %s: losing it leaves %d, but a majority is %d",
 					len(in[here]), len(p.shards), what, here, left, p.quorum()),
-				Do: []string{"let replicas elsewhere take over"},
+				Do: []string{"fail over to replicas in other locations"},
 			}
 			for _, s := range p.shards {
-				for _, r := range p.good(s) {
+				for _, r := range p.workingReplicas(s) {
 					if place(s.primary) == here && place(r) != here {
 						f.Do = []string{p.cli(r, "CLUSTER FAILOVER")}
 					}
@@ -105,16 +108,16 @@ func (p *picture) majority(place func(*member) string, what string, skip bool) (
 }
 
 // quorum returns how many primaries must agree.
-func (p *picture) quorum() int { return len(p.shards)/2 + 1 }
+func (p *clusterView) quorum() int { return len(p.shards)/2 + 1 }
 
-func fewPrimaries(p *picture) []Finding {
+func fewPrimaries(p *clusterView) []Finding {
 	if len(p.shards) == 0 || len(p.shards) > 2 {
 		return nil
 	}
 	return []Finding{{
 		Severity: Risk, What: fmt.Sprintf(
-			"%s slots: no replica can take over when one is lost", count(len(p.shards), "primary with")),
-		Do: []string{"start further nodes, then " + p.manager("add-node NEW:PORT") + " and " + p.manager("rebalance") +
+			"the cluster has only %s: no replica can take over if a primary fails", count(len(p.shards), "shard")),
+		Do: []string{"start more nodes, then " + p.manager("add-node NEW:PORT") + " and " + p.manager("rebalance") +
 			" --cluster-use-empty-masters"},
 	}}
 }

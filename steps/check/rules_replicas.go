@@ -10,49 +10,50 @@ import (
 // replicaRules are about replacing a primary without losing data.
 func replicaRules() []rule {
 	return []rule{
-		{"no-replica", true, "When the primary is lost, its slots are, until somebody brings it back.", noReplica},
-		{"full-coverage", true, "With cluster-require-full-coverage yes, the whole cluster stops when one shard does.",
+		{"no-replica", true, "If the primary fails, its slots are down until it restarts.", noReplica},
+		{"full-coverage", true, "With cluster-require-full-coverage yes, the whole cluster stops if one shard fails.",
 			fullCoverage},
 		{"replica-cut-off", true,
-			"It gets no writes, and after cluster-replica-validity-factor node timeouts it may not take over.",
+			"It receives no writes. After cluster-replica-validity-factor node timeouts, it can no longer take over.",
 			replicaCutOff},
-		{"replica-behind", true, "What it has not yet got is lost when it takes over.", replicaBehind},
+		{"replica-behind", true, "If it takes over, the writes that it has not received are lost.", replicaBehind},
 		{"backlog-short", false,
-			"A replica that was away for longer than the backlog reaches back gets all data again, which costs the " +
+			"A replica that misses more writes than the backlog holds needs a full synchronization, which costs the " +
 				"primary memory and time.", backlogShort},
 		{"replica-buffer", false,
-			"The primary hangs up on a replica whose buffer is full; it then begins a full synchronization, and may " +
-				"never finish one.", replicaBuffer},
+			"The primary disconnects a replica whose output buffer is full. The replica then starts a full " +
+				"synchronization, and may never finish one.", replicaBuffer},
 		{"no-persistence", false,
-			"A primary that is started again within the node timeout comes back empty, and its replicas then throw " +
-				"away their data as well.", noPersistence},
+			"A primary that restarts within the node timeout comes back empty, and its replicas then discard their " +
+				"data too.", noPersistence},
 		{"save-failed", false,
-			"What is on disk gets older, and by default the node refuses writes until a save succeeds.", saveFailed},
+			"The data on disk is out of date, and by default the node rejects writes until a save succeeds.",
+			saveFailed},
 	}
 }
 
-// good returns the replicas that could take over.
-func (p *picture) good(s *shard) []*member {
+// workingReplicas returns the replicas that could take over.
+func (p *clusterView) workingReplicas(s *shard) []*member {
 	return slices.DeleteFunc(slices.Clone(s.replicas), func(m *member) bool { return !p.working(m) })
 }
 
-func (p *picture) unprotected() (all []*member) {
+func (p *clusterView) unprotected() (all []*member) {
 	for _, s := range p.shards {
-		if len(p.good(s)) == 0 {
+		if len(p.workingReplicas(s)) == 0 {
 			all = append(all, s.primary)
 		}
 	}
 	return all
 }
 
-func noReplica(p *picture) []Finding {
+func noReplica(p *clusterView) []Finding {
 	alone := p.unprotected()
 	if len(alone) == 0 {
 		return nil
 	}
 	return []Finding{{
 		Severity: Risk, Nodes: addrs(alone...),
-		key: names(alone), What: fmt.Sprintf("%s of %s no replica that works: %s", fmt.Sprint(len(alone)),
+		key: names(alone), What: fmt.Sprintf("%s of %s no working replica: %s", fmt.Sprint(len(alone)),
 			count(len(p.shards), "shard")+has(len(alone)), names(alone)),
 		Do: []string{"start another node, then " + p.manager("add-node NEW:PORT") +
 			" --cluster-slave --cluster-master-id " + alone[0].ID},
@@ -66,7 +67,7 @@ func has(n int) string {
 	return " have"
 }
 
-func fullCoverage(p *picture) []Finding {
+func fullCoverage(p *clusterView) []Finding {
 	alone := p.unprotected()
 	if len(alone) == 0 || len(p.shards) < 2 {
 		return nil
@@ -82,33 +83,34 @@ func fullCoverage(p *picture) []Finding {
 	}
 	return []Finding{{
 		Severity: Risk, Nodes: addrs(strict...), key: "coverage",
-		What: fmt.Sprintf("the loss of %s alone stops all %s: cluster-require-full-coverage is yes", alone[0].Addr,
+		What: fmt.Sprintf("losing only %s stops all %s: cluster-require-full-coverage is yes", alone[0].Addr,
 			count(len(p.shards), "shard")),
 		Do: []string{p.call("CONFIG SET cluster-require-full-coverage no")},
 	}}
 }
 
-func replicaCutOff(p *picture) (found []Finding) {
+func replicaCutOff(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		if m.isPrimary() || m.info("master_link_status") != "down" {
 			continue
 		}
 		what, sure := fmt.Sprintf("%s has no link to its primary, %s", m.Addr, p.addrOf(m.PrimaryID)), ""
 		if m.info("master_sync_in_progress") == "1" || p.waitsForData(m) {
-			what, sure = fmt.Sprintf("%s is getting all data of its primary, %s", m.Addr, p.addrOf(m.PrimaryID)),
-				"when that is done, it is as it should be"
+			what, sure = fmt.Sprintf(
+				"%s is in a full synchronization with its primary, %s", m.Addr, p.addrOf(m.PrimaryID)),
+				"this ends when the synchronization completes"
 		}
 		found = append(found, Finding{
 			Severity: Problem, Nodes: addrs(m), key: m.ID, What: what, Sure: sure,
 			Do: []string{p.cli(m, "INFO replication"),
-				"its log says why: a password (masterauth, masteruser), a closed port, a buffer that is too small"},
+				"check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit"},
 		})
 	}
 	return found
 }
 
 // waitsForData reports whether a full synchronization of the replica is about to begin.
-func (p *picture) waitsForData(m *member) bool {
+func (p *clusterView) waitsForData(m *member) bool {
 	primary := p.byID[m.PrimaryID]
 	if primary == nil {
 		return false
@@ -135,7 +137,7 @@ func (m *member) listedReplicas() (all []map[string]string) {
 }
 
 // replicaBehind checks how long ago each replica last acknowledged writes to its primary.
-func replicaBehind(p *picture) (found []Finding) {
+func replicaBehind(p *clusterView) (found []Finding) {
 	for _, s := range p.shards {
 		for _, fields := range s.primary.listedReplicas() {
 			lag, _ := strconv.ParseFloat(fields["lag"], 64)
@@ -147,7 +149,8 @@ func replicaBehind(p *picture) (found []Finding) {
 				Severity: Risk, Nodes: []string{addr},
 				key: addr, What: fmt.Sprintf("%s has not acknowledged anything to %s for %.0f s", addr,
 					s.primary.Addr, lag),
-				Do: []string{p.cliTo(addr, "INFO replication"), "look for slow commands or a full network there"},
+				Do: []string{p.cliTo(addr, "INFO replication"),
+					"look for slow commands or network saturation on that host"},
 			})
 		}
 	}
@@ -167,7 +170,7 @@ func (m *member) writeRateNow() float64 {
 
 // backlogShort reports all primaries in one finding, with the numbers of the shortest backlog. For primaries that have
 // just started it is only advice, because the writes may have been the initial import.
-func backlogShort(p *picture) []Finding {
+func backlogShort(p *clusterView) []Finding {
 	const comfortable, firstData = 60, 3600 // seconds
 	var short []*member
 	shortest, fastest, severity := p.options.Limits.BacklogSeconds, 0.0, Advice
@@ -189,18 +192,18 @@ func backlogShort(p *picture) []Finding {
 	}
 	f := Finding{
 		Severity: severity, Nodes: addrs(short...), key: "backlog",
-		What: fmt.Sprintf("the backlog of %s holds %.1f s of the writes (%s a second)", names(short), shortest,
+		What: fmt.Sprintf("the backlog of %s holds only %.1f s of writes (%s per second)", names(short), shortest,
 			size(fastest)),
 		Do: []string{p.call("CONFIG SET repl-backlog-size %.0fmb", max(1, fastest*comfortable/(1<<20)))},
 	}
 	if severity == Advice {
-		f.Sure = "an average since the start, which may have been the first data"
+		f.Sure = "the rate is an average since startup, and may include the initial import"
 	}
 	return []Finding{f}
 }
 
 // replicaBuffer compares the buffer limit for replicas with the writes that arrive during a full synchronization.
-func replicaBuffer(p *picture) (found []Finding) {
+func replicaBuffer(p *clusterView) (found []Finding) {
 	const sentPerSecond = 100 << 20 // a full synchronization is rarely faster
 	for _, s := range p.shards {
 		limit := replicaLimit(s.primary.option("client-output-buffer-limit"))
@@ -212,13 +215,13 @@ func replicaBuffer(p *picture) (found []Finding) {
 		f := Finding{Severity: Risk, Nodes: addrs(s.primary)}
 		switch {
 		case limit < backlog:
-			f.What = fmt.Sprintf("%s hangs up on a replica that has %s to get, which is less than its backlog, %s",
+			f.What = fmt.Sprintf("%s limits the output buffer of replicas to %s, less than its backlog of %s",
 				s.primary.Addr, size(limit), size(backlog))
 		case limit < during:
 			f.What = fmt.Sprintf(
-				"%s hangs up on a replica that has %s to get; about %s are written while one gets all data",
+				"%s limits the output buffer of replicas to %s, but about %s are written during a full synchronization",
 				s.primary.Addr, size(limit), size(during))
-			f.Sure = "an estimate: all data at 100 MB a second"
+			f.Sure = "an estimate that assumes a synchronization at 100 MB per second"
 		default:
 			continue
 		}
@@ -242,7 +245,7 @@ func replicaLimit(option string) float64 {
 	return 0
 }
 
-func noPersistence(p *picture) []Finding {
+func noPersistence(p *clusterView) []Finding {
 	var bare []*member
 	supervised := false
 	for _, s := range p.shards {
@@ -264,18 +267,18 @@ func noPersistence(p *picture) []Finding {
 	f := Finding{
 		Severity: Advice,
 		Nodes:    addrs(bare...), What: fmt.Sprintf(
-			"nothing is kept on disk by %s: save is empty and appendonly is no", names(bare)),
-		Sure: "it only happens where something starts the node again by itself, which cannot be seen from here",
+			"persistence is off on %s: save is empty and appendonly is no", names(bare)),
+		Sure: "this only matters if the node is restarted automatically, which this check cannot see",
 		Do: []string{p.cli(bare[0], "CONFIG SET appendonly yes"),
-			"or have nothing start a primary again before a replica has taken over"},
+			"or delay restarts of a primary until a replica has taken over"},
 	}
 	if supervised {
-		f.Severity, f.Sure = Risk, "systemd or upstart watches over it, and may start it again at once"
+		f.Severity, f.Sure = Risk, "systemd or upstart supervises it, and may restart it immediately"
 	}
 	return []Finding{f}
 }
 
-func saveFailed(p *picture) (found []Finding) {
+func saveFailed(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		for field, what := range map[string]string{
 			"rdb_last_bgsave_status": "last snapshot", "aof_last_write_status": "last write to the append-only file",
@@ -285,8 +288,8 @@ func saveFailed(p *picture) (found []Finding) {
 				found = append(found, Finding{
 					Severity: Problem, Nodes: addrs(m),
 					key: m.ID + field, What: fmt.Sprintf("the %s of %s failed", what, m.Addr),
-					Do: []string{"look into its log, and at the space and the permissions of " +
-						known(m.option("dir"), "its folder"), p.cli(m, "BGSAVE")},
+					Do: []string{"check its log, and the free space and permissions of " +
+						orElse(m.option("dir"), "its folder"), p.cli(m, "BGSAVE")},
 				})
 			}
 		}
@@ -294,7 +297,7 @@ func saveFailed(p *picture) (found []Finding) {
 	return found
 }
 
-func known(text, otherwise string) string {
+func orElse(text, otherwise string) string {
 	if text == "" {
 		return otherwise
 	}

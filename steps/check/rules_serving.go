@@ -18,29 +18,31 @@ func servingRules() []rule {
 		{"slots-down", true, "No node serves these slots until their primary is back or a replica has taken over.",
 			slotsDown},
 		{"state-fail", true, "A node in this state answers every command on keys with CLUSTERDOWN.", stateFail},
-		{"node-unreachable", true, "Clients are sent to the address that a node announces, and fail there.",
+		{"node-unreachable", true, "Clients are redirected to the address that a node announces, and cannot connect.",
 			nodeUnreachable},
-		{"node-failed", true, "The cluster counts it as lost: it neither serves nor takes over.", nodeFailed},
+		{"node-failed", true, "The cluster treats it as down: it neither serves slots nor takes over.", nodeFailed},
 		{"node-suspected", true,
-			"A node that does not answer within the node timeout is replaced, though it may only be slow or cut off.",
+			"A node that does not answer within the node timeout is failed over, even if it is only slow or cut off.",
 			nodeSuspected},
-		{"node-loading", true, "It refuses nearly all commands until it has read its data.", nodeLoading},
+		{"node-loading", true, "It rejects nearly all commands until it has loaded its data.", nodeLoading},
 		{"slots-contested", true,
-			"Both take writes for the same keys; when the nodes settle it, the writes of one are lost.",
+			"Both accept writes for the same keys. When the conflict is resolved, the writes of one are lost.",
 			slotsContested},
-		{"nodes-disagree", true, "Clients are sent to and fro between nodes, and elections may not get a majority.",
+		{"nodes-disagree", true,
+			"Clients are redirected back and forth between nodes, and elections may not get a majority.",
 			nodesDisagree},
 		{"epochs-collide", true,
-			"Nodes tell by the epoch whose claim on a slot is newer; with equal epochs they cannot.", epochsCollide},
+			"The config epoch decides which claim on a slot wins. With equal epochs, a conflict cannot be resolved.",
+			epochsCollide},
 		{"slots-open", true,
-			"Clients need two steps for each key of such a slot, and commands on several keys fail with TRYAGAIN. " +
-				"Nothing closes it by itself.", slotsOpen},
-		{"bus-link-down", true, "Nodes that do not hear each other spread no news and cannot vote for each other.",
+			"Requests for migrated keys need an ASK redirection, and multi-key commands may fail with TRYAGAIN. The " +
+				"slot stays open until it is fixed.", slotsOpen},
+		{"bus-link-down", true, "Nodes without a link cannot exchange gossip or votes.",
 			busLinkDown},
 	}
 }
 
-func slotsUnserved(p *picture) []Finding {
+func slotsUnserved(p *clusterView) []Finding {
 	var unserved []int
 	for s, owner := range p.owners {
 		if owner == nil {
@@ -51,7 +53,7 @@ func slotsUnserved(p *picture) []Finding {
 		return nil
 	}
 	return []Finding{{
-		Severity: Problem, What: fmt.Sprintf("%s served by nobody: %s", isOrAre(len(unserved), "slot"),
+		Severity: Problem, What: fmt.Sprintf("%s not served by any node: %s", isOrAre(len(unserved), "slot"),
 			slotList(unserved)),
 		Do: []string{p.manager("fix")},
 	}}
@@ -64,29 +66,30 @@ func isOrAre(n int, what string) string {
 	return count(n, what) + " are"
 }
 
-func slotsDown(p *picture) (found []Finding) {
+func slotsDown(p *clusterView) (found []Finding) {
 	for _, s := range p.shards {
 		if p.working(s.primary) || s.primary.answers() {
 			continue
 		}
 		f := Finding{
 			Severity: Problem, Nodes: addrs(s.primary), key: s.primary.ID,
-			What: fmt.Sprintf("%s of %s are down with it", count(s.primary.SlotCount(), "slot"), s.primary.Addr),
+			What: fmt.Sprintf(
+				"%s of %s are down because it does not answer", count(s.primary.SlotCount(), "slot"), s.primary.Addr),
 		}
 		replicas := slices.DeleteFunc(slices.Clone(s.replicas), func(m *member) bool { return !m.answers() })
 		switch {
 		case len(replicas) > 0:
-			f.Sure = "a replica takes over within about two node timeouts, if it may; then this goes away by itself"
+			f.Sure = "an eligible replica takes over within about two node timeouts, which resolves this"
 			f.Do = []string{p.cli(replicas[0], "CLUSTER FAILOVER FORCE")}
 		default:
-			f.Do = []string{"start " + s.primary.Addr + " again, on its files: it has no replica that could take over"}
+			f.Do = []string{"restart " + s.primary.Addr + " with its existing files: no replica can take over"}
 		}
 		found = append(found, f)
 	}
 	return found
 }
 
-func stateFail(p *picture) []Finding {
+func stateFail(p *clusterView) []Finding {
 	var failed []*member
 	for _, m := range p.running() {
 		if m.facts.State["cluster_state"] == "fail" {
@@ -99,11 +102,11 @@ func stateFail(p *picture) []Finding {
 	return []Finding{{
 		Severity: Problem, Nodes: addrs(failed...), Do: []string{p.manager("check")},
 		What: fmt.Sprintf("cluster_state is fail on %d of %d nodes: %s", len(failed), len(p.running()), names(failed)),
-		Sure: "a node that was just started says so for some seconds",
+		Sure: "this is normal for a few seconds after a node starts",
 	}}
 }
 
-func nodeUnreachable(p *picture) (found []Finding) {
+func nodeUnreachable(p *clusterView) (found []Finding) {
 	var silent []*member
 	for _, m := range p.members {
 		if m.facts != nil && m.facts.Trouble != "" && !m.facts.Loading && len(m.failing) == 0 &&
@@ -116,21 +119,21 @@ func nodeUnreachable(p *picture) (found []Finding) {
 	}
 	return []Finding{{
 		Severity: Problem, Nodes: addrs(silent...), key: names(silent),
-		What: fmt.Sprintf("%s cannot be reached from here, and %s nothing wrong with it: %s", names(silent),
+		What: fmt.Sprintf("%s cannot be reached from here, although %s no failure: %s", names(silent),
 			othersSee(p), firstLine(silent[0].facts.Trouble)),
-		Sure: "it may be this machine that is cut off, or a network that clients do not use",
+		Sure: "clients may be unaffected if they use another network than this machine",
 		Do: []string{
-			"let the nodes announce an address that is good for clients: " +
+			"announce an address that clients can reach: " +
 				p.cli(silent[0], "CONFIG SET cluster-announce-ip ADDRESS"),
 		},
 	}}
 }
 
-func othersSee(p *picture) string {
+func othersSee(p *clusterView) string {
 	if len(p.running()) == 1 {
-		return "the one node that answers sees"
+		return "the only reachable node reports"
 	}
-	return "the others see"
+	return "the other nodes report"
 }
 
 func firstLine(text string) string {
@@ -138,7 +141,7 @@ func firstLine(text string) string {
 	return line
 }
 
-func nodeFailed(p *picture) (found []Finding) {
+func nodeFailed(p *clusterView) (found []Finding) {
 	for _, m := range p.members {
 		if len(m.failing) == 0 || !m.answers() && m.SlotCount() > 0 { // slotsDown reports these
 			continue
@@ -146,13 +149,14 @@ func nodeFailed(p *picture) (found []Finding) {
 		f := Finding{Severity: Problem, Nodes: addrs(m), key: m.ID}
 		switch {
 		case m.answers():
-			f.What = fmt.Sprintf("%s is marked as failed by %s, and answers here", m.Addr, names(m.failing))
-			f.Sure = "the path between the nodes is cut, or their bus port is closed, or it has just come back"
-			f.Do = []string{fmt.Sprintf("see that %s reaches port %d of %s", m.failing[0].Addr, m.BusPort, m.Host)}
+			f.What = fmt.Sprintf("%s is marked as failed by %s, but answers this check", m.Addr, names(m.failing))
+			f.Sure = "possible causes: a network partition, a closed bus port, or a recent restart"
+			f.Do = []string{fmt.Sprintf(
+				"make sure that %s can reach port %d of %s", m.failing[0].Addr, m.BusPort, m.Host)}
 		default:
 			f.Severity = Risk
 			f.What = fmt.Sprintf("%s is down; it had no slots", m.Addr)
-			f.Do = []string{"start it again, on its files, or have every node forget it: " +
+			f.Do = []string{"restart it with its existing files, or make all nodes forget it: " +
 				p.call("CLUSTER FORGET %s", m.ID)}
 		}
 		found = append(found, f)
@@ -160,7 +164,7 @@ func nodeFailed(p *picture) (found []Finding) {
 	return found
 }
 
-func nodeSuspected(p *picture) (found []Finding) {
+func nodeSuspected(p *clusterView) (found []Finding) {
 	for _, m := range p.members {
 		if len(m.suspecting) == 0 || len(m.failing) > 0 {
 			continue
@@ -168,14 +172,14 @@ func nodeSuspected(p *picture) (found []Finding) {
 		found = append(found, Finding{
 			Severity: Risk, Nodes: addrs(m),
 			key: m.ID, What: fmt.Sprintf("%s does not answer %s", m.Addr, names(m.suspecting)),
-			Sure: "they have waited for longer than the node timeout; a majority of the primaries has not agreed yet",
-			Do:   []string{p.cli(m, "PING"), "look for swapping, slow commands or a full network there"},
+			Sure: "the node timeout has passed, but no majority of the primaries has confirmed the failure yet",
+			Do:   []string{p.cli(m, "PING"), "look for swapping, slow commands or network saturation on that host"},
 		})
 	}
 	return found
 }
 
-func nodeLoading(p *picture) []Finding {
+func nodeLoading(p *clusterView) []Finding {
 	var loading []*member
 	for _, m := range p.members {
 		if m.facts != nil && m.facts.Loading {
@@ -186,13 +190,13 @@ func nodeLoading(p *picture) []Finding {
 		return nil
 	}
 	return []Finding{{
-		Severity: Risk, Nodes: addrs(loading...), key: names(loading), What: names(loading) + " is reading its data",
+		Severity: Risk, Nodes: addrs(loading...), key: names(loading), What: names(loading) + " is loading its data",
 		Do: []string{p.cli(loading[0], "INFO persistence")},
 	}}
 }
 
 // slotsContested finds running primaries that claim the same slot.
-func slotsContested(p *picture) (found []Finding) {
+func slotsContested(p *clusterView) (found []Finding) {
 	claims := make([]*member, wire.Slots)
 	contested := map[[2]*member][]int{}
 	for _, m := range p.running() {
@@ -213,7 +217,7 @@ func slotsContested(p *picture) (found []Finding) {
 					Severity: Problem, Nodes: addrs(a, b), key: a.ID + b.ID,
 					What: fmt.Sprintf("%s and %s both serve %s: %s", a.Addr, b.Addr, count(len(slots), "slot"),
 						slotList(slots)),
-					Sure: "in the moment in which a slot moves or a replica takes over, this is so for a short time",
+					Sure: "this is normal for a moment during a slot migration or a failover",
 					Do:   []string{p.manager("fix")},
 				})
 			}
@@ -223,7 +227,7 @@ func slotsContested(p *picture) (found []Finding) {
 }
 
 // nodesDisagree compares the nodes' views: known nodes, roles and slot owners.
-func nodesDisagree(p *picture) []Finding {
+func nodesDisagree(p *clusterView) []Finding {
 	running := p.running()
 	if len(running) < 2 {
 		return nil
@@ -232,9 +236,9 @@ func nodesDisagree(p *picture) []Finding {
 }
 
 // membersDisputed finds nodes that do not know another, and nodes that name another primary for a replica.
-func (p *picture) membersDisputed(running []*member) (found []Finding) {
+func (p *clusterView) membersDisputed(running []*member) (found []Finding) {
 	var unaware, missing []*member // nodes, and those that they do not know
-	var odd, about []*member       // nodes, and those whose role they take for another
+	var odd, about []*member       // nodes, and those whose role they have wrong
 	for _, m := range running {
 		knows := map[string]*wire.NodeLine{}
 		for i := range m.facts.View {
@@ -261,16 +265,16 @@ func (p *picture) membersDisputed(running []*member) (found []Finding) {
 	if len(odd) > 0 {
 		found = append(found, Finding{
 			Severity: Problem, key: "roles", Nodes: addrs(unique(odd)...),
-			What: fmt.Sprintf("%s takes %s for the replica of another, or for a primary", names(unique(odd)),
+			What: fmt.Sprintf("%s has the wrong role or primary for %s", names(unique(odd)),
 				names(unique(about))),
-			Sure: "after a failover the news takes a moment", Do: []string{p.cli(odd[0], "CLUSTER NODES")},
+			Sure: "this is normal for a moment after a failover", Do: []string{p.cli(odd[0], "CLUSTER NODES")},
 		})
 	}
 	return found
 }
 
 // slotsDisputed finds slots for which a node names another owner than the one that serves them.
-func (p *picture) slotsDisputed(running []*member) []Finding {
+func (p *clusterView) slotsDisputed(running []*member) []Finding {
 	var disputed [wire.Slots]bool
 	example := ""
 	for _, m := range running {
@@ -282,7 +286,7 @@ func (p *picture) slotsDisputed(running []*member) []Finding {
 						continue
 					}
 					if disputed[s] = true; example == "" {
-						example = fmt.Sprintf("%s takes slot %d for that of %s, and %s serves it", m.Addr, s,
+						example = fmt.Sprintf("%s assigns slot %d to %s, but %s serves it", m.Addr, s,
 							p.addrOf(line.ID), owner.Addr)
 					}
 				}
@@ -302,11 +306,11 @@ func (p *picture) slotsDisputed(running []*member) []Finding {
 		Severity: Problem,
 		key:      "slots", What: fmt.Sprintf("the nodes do not agree on %s (%s): %s", count(len(slots), "slot"),
 			slotList(slots), example),
-		Sure: "while slots move, the news takes a moment", Do: []string{p.manager("fix")},
+		Sure: "this is normal for a moment while slots move", Do: []string{p.manager("fix")},
 	}}
 }
 
-func (p *picture) addrOf(id string) string {
+func (p *clusterView) addrOf(id string) string {
 	if m := p.byID[id]; m != nil {
 		return m.Addr
 	}
@@ -322,7 +326,7 @@ func unique(members []*member) (all []*member) {
 	return all
 }
 
-func epochsCollide(p *picture) (found []Finding) {
+func epochsCollide(p *clusterView) (found []Finding) {
 	byEpoch := map[uint64]*member{}
 	for _, m := range p.running() {
 		if !m.isPrimary() || m.SlotCount() == 0 {
@@ -332,7 +336,7 @@ func epochsCollide(p *picture) (found []Finding) {
 			found = append(found, Finding{
 				Severity: Risk, Nodes: addrs(other, m), key: other.ID + m.ID,
 				What: fmt.Sprintf("%s and %s have the same config epoch, %d", other.Addr, m.Addr, m.ConfigEpoch),
-				Sure: "nodes that hear each other settle it within seconds; if it stays, they do not",
+				Sure: "connected nodes resolve this within seconds; if it persists, they cannot reach each other",
 				Do:   []string{p.cli(m, "CLUSTER BUMPEPOCH")},
 			})
 		}
@@ -341,7 +345,7 @@ func epochsCollide(p *picture) (found []Finding) {
 	return found
 }
 
-func slotsOpen(p *picture) (found []Finding) {
+func slotsOpen(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		var migrating, importing, alone []int // alone: importing from a node that does not migrate
 		for _, open := range m.Open {
@@ -359,15 +363,15 @@ func slotsOpen(p *picture) (found []Finding) {
 		for _, part := range []struct {
 			slots []int
 			what  string
-		}{{migrating, "migrating"}, {importing, "importing"}, {alone, "importing, and nobody sends them,"}} {
+		}{{migrating, "migrating"}, {importing, "importing"}, {alone, "importing without a migrating source"}} {
 			if len(part.slots) == 0 {
 				continue
 			}
 			f := Finding{
 				Severity: Risk, Nodes: addrs(m), key: fmt.Sprint(m.ID, part.what, part.slots[0]),
-				What: fmt.Sprintf("%s %s on %s: %s", isOrAre(len(part.slots), "slot"),
-					strings.TrimSuffix(part.what, ","), m.Addr, slotList(part.slots)),
-				Sure: "if somebody moves slots right now, this is as it should be", Do: []string{p.manager("fix")},
+				What: fmt.Sprintf("%s %s on %s: %s", isOrAre(len(part.slots), "slot"), part.what, m.Addr,
+					slotList(part.slots)),
+				Sure: "this is normal while a migration is in progress", Do: []string{p.manager("fix")},
 			}
 			if len(alone) > 0 && part.slots[0] == alone[0] {
 				f.Sure = ""
@@ -379,7 +383,7 @@ func slotsOpen(p *picture) (found []Finding) {
 	return found
 }
 
-func busLinkDown(p *picture) (found []Finding) {
+func busLinkDown(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		var lost []*member
 		for _, line := range m.facts.View {
@@ -392,7 +396,8 @@ func busLinkDown(p *picture) (found []Finding) {
 			found = append(found, Finding{
 				Severity: Risk, Nodes: addrs(m),
 				key: m.ID, What: fmt.Sprintf("%s has no link to %s", m.Addr, names(lost)),
-				Do: []string{fmt.Sprintf("see that %s reaches port %d of %s", m.Host, lost[0].BusPort, lost[0].Host)},
+				Do: []string{fmt.Sprintf(
+					"make sure that %s can reach port %d of %s", m.Host, lost[0].BusPort, lost[0].Host)},
 			})
 		}
 	}

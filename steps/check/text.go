@@ -16,7 +16,7 @@ var colours = map[Severity]string{Problem: "\x1b[31m", Risk: "\x1b[33m", Advice:
 // WriteText writes the report as text. Colours only repeat the severity.
 func (r *Report) WriteText(w io.Writer, coloured bool) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s  %s · looked at in %d ms\n\n", printable(r.Asked), printable(r.summary()), r.Millis)
+	fmt.Fprintf(&b, "%s  %s · checked in %d ms\n\n", printable(r.Asked), printable(r.summary()), r.Millis)
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprint(table, "slots\tkeys\tmemory\tops/s\t  primary and replicas\n")
 	for _, s := range r.Shards[:min(maxShards, len(r.Shards))] {
@@ -25,7 +25,7 @@ func (r *Report) WriteText(w io.Writer, coloured bool) error {
 	}
 	table.Flush()
 	if more := len(r.Shards) - maxShards; more > 0 {
-		fmt.Fprintf(&b, "and %s: --json has them all\n", count(more, "more shard"))
+		fmt.Fprintf(&b, "and %s: --json lists all\n", count(more, "more shard"))
 	}
 	if len(r.Busy) > 0 {
 		b.WriteString("\nbusiest slots  ")
@@ -48,9 +48,9 @@ func (r *Report) WriteText(w io.Writer, coloured bool) error {
 		}
 		line("what", f.What)
 		line("why", f.Why)
-		line("sure", f.Sure)
+		line("note", f.Sure)
 		for i, do := range f.Do {
-			line(map[bool]string{true: "do", false: "or"}[i == 0], do)
+			line(map[bool]string{true: "do", false: ""}[i == 0], do)
 		}
 		line("more", f.Link)
 	}

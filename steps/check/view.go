@@ -11,8 +11,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// picture combines the answers of all nodes into one cluster.
-type picture struct {
+// clusterView combines the answers of all nodes into one cluster.
+type clusterView struct {
 	*Facts
 	options Options
 	members []*member // all nodes that any node knows, by address
@@ -66,9 +66,9 @@ func (m *member) option(name string) string {
 // place returns the node's host.
 func (m *member) place() string { return cmp.Or(m.Host, m.Hostname, m.Addr) }
 
-// newPicture combines the answers. A node's line about itself takes precedence over others'.
-func newPicture(f *Facts, o Options) *picture {
-	p := &picture{Facts: f, options: o, byID: map[string]*member{}}
+// newClusterView combines the answers. A node's line about itself takes precedence over others'.
+func newClusterView(f *Facts, o Options) *clusterView {
+	p := &clusterView{Facts: f, options: o, byID: map[string]*member{}}
 	for i := range f.Nodes {
 		for _, line := range f.Nodes[i].View {
 			if line.HasFlag("myself") {
@@ -111,7 +111,7 @@ func newPicture(f *Facts, o Options) *picture {
 }
 
 // assign determines the owner of each slot and the shards.
-func (p *picture) assign() {
+func (p *clusterView) assign() {
 	for _, m := range p.members {
 		if !m.isPrimary() {
 			continue
@@ -141,13 +141,13 @@ func (p *picture) assign() {
 }
 
 // working reports whether a node works: it answers, or no other node suspects it.
-func (p *picture) working(m *member) bool {
+func (p *clusterView) working(m *member) bool {
 	isQuiet := len(m.failing) == 0 && len(m.suspecting) == 0 && !m.HasFlag("noaddr")
 	return m.answers() || isQuiet && (m.facts == nil || !m.facts.Loading)
 }
 
 // running returns the nodes that answer.
-func (p *picture) running() []*member {
+func (p *clusterView) running() []*member {
 	return slices.DeleteFunc(slices.Clone(p.members), func(m *member) bool { return !m.answers() })
 }
 

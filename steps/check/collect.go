@@ -21,9 +21,9 @@ import (
 // busiest is how many slots SLOT-STATS returns for each node.
 const busiest = "5"
 
-// questions are sent to every node in one pipeline. Older or managed servers may refuse some of them. The first ones
+// queries are sent to every node in one pipeline. Older or managed servers may refuse some of them. The first ones
 // have answers that change quickly.
-var questions = [][]string{
+var queries = [][]string{
 	{"CLUSTER", "NODES"},
 	{"CLUSTER", "INFO"},
 	{"INFO"},
@@ -31,18 +31,18 @@ var questions = [][]string{
 	{"CLUSTER", "SLOT-STATS", "ORDERBY", "CPU-USEC", "LIMIT", busiest, "DESC"},
 }
 
-// changing is how many of the questions are repeated in further examinations of the same cluster.
-const changing = 3
+// repeatedQueries is the number of queries that are sent again when a check is repeated.
+const repeatedQueries = 3
 
 // Look collects the facts of a cluster. It finds all nodes through the first address that answers. Connections use the
 // access of ctx (access.With). Each node has limit to answer; a node that does not is part of the facts. An error means
 // that no node answers.
 func Look(ctx context.Context, addrs []string, limit time.Duration) (*Facts, error) {
-	return lookAgain(ctx, addrs, limit, &Facts{salt: rand.Text()})
+	return collect(ctx, addrs, limit, &Facts{salt: rand.Text()})
 }
 
-// lookAgain repeats Look and reuses the answers of before that change slowly.
-func lookAgain(ctx context.Context, addrs []string, limit time.Duration, before *Facts) (*Facts, error) {
+// collect queries all nodes. It reuses the slowly changing answers in before.
+func collect(ctx context.Context, addrs []string, limit time.Duration, before *Facts) (*Facts, error) {
 	began := time.Now()
 	l := &collector{limit: limit, salt: before.salt, asked: map[string]bool{}, before: map[string]*Node{}}
 	for i := range before.Nodes {
@@ -70,10 +70,10 @@ func lookAgain(ctx context.Context, addrs []string, limit time.Duration, before 
 // collector collects the answers of all nodes.
 type collector struct {
 	limit time.Duration
-	salt  string // makes the marks of secrets useless elsewhere
+	salt  string // for the hashes that replace secrets
 	nodes []Node
 	asked map[string]bool // by id
-	// before has the nodes of the last examination by address.
+	// before has the nodes of the last check by address.
 	before map[string]*Node
 }
 
@@ -87,7 +87,7 @@ func (l *collector) unaskedNodes() []wire.NodeLine {
 	var unasked []wire.NodeLine
 	for _, n := range l.nodes {
 		for _, line := range n.View {
-			if !l.asked[line.ID] && len(places(line)) > 0 && !line.HasFlag("handshake") && !line.HasFlag("noaddr") {
+			if !l.asked[line.ID] && len(addressesOf(line)) > 0 && !line.HasFlag("handshake") && !line.HasFlag("noaddr") {
 				l.asked[line.ID] = true
 				unasked = append(unasked, line)
 			}
@@ -101,7 +101,7 @@ func (l *collector) askAll(ctx context.Context, unasked []wire.NodeLine) {
 	var asking sync.WaitGroup
 	for i, line := range unasked {
 		asking.Go(func() {
-			where := places(line)
+			where := addressesOf(line)
 			n, err := l.ask(ctx, where[0])
 			if err != nil && len(where) > 1 {
 				if byName, nameErr := l.ask(ctx, where[1]); nameErr == nil {
@@ -119,8 +119,8 @@ func (l *collector) askAll(ctx context.Context, unasked []wire.NodeLine) {
 	l.nodes = append(l.nodes, found...)
 }
 
-// places returns the addresses of a node. In some networks, and with some certificates, only the host name works.
-func places(line wire.NodeLine) (all []string) {
+// addressesOf returns the addresses of a node. In some networks, and with some certificates, only the host name works.
+func addressesOf(line wire.NodeLine) (all []string) {
 	if line.Host != "" {
 		all = append(all, line.Addr)
 	}
@@ -130,7 +130,7 @@ func places(line wire.NodeLine) (all []string) {
 	return all
 }
 
-// ask sends all questions to one node.
+// ask sends all queries to one node.
 func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.limit)
 	defer cancel()
@@ -153,9 +153,9 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 	if err := target.Refusal(addr, first); err != nil {
 		return Node{}, err
 	}
-	asked, before := questions, l.before[addr]
+	asked, before := queries, l.before[addr]
 	if before != nil {
-		asked = questions[:changing]
+		asked = queries[:repeatedQueries]
 	}
 	replies, err := conn.Pipeline(ctx, asked...)
 	if err != nil {
@@ -174,7 +174,7 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 		return n, nil
 	}
 	if replies[0].IsError() {
-		return Node{}, fmt.Errorf("%s answers CLUSTER NODES by %q", addr, replies[0].Text)
+		return Node{}, fmt.Errorf("CLUSTER NODES on %s returned %q", addr, replies[0].Text)
 	}
 	if n.View, err = wire.ParseNodes(replies[0].Text); err != nil {
 		return Node{}, fmt.Errorf("%s: %w", addr, err)
@@ -193,16 +193,16 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 		return n, nil
 	}
 	n.Options, n.Busy = before.Options, before.Busy
-	for _, question := range questions[changing:] {
-		if words := before.Refused[nameOf(question)]; words != "" {
-			n.Refused[nameOf(question)] = words
+	for _, query := range queries[repeatedQueries:] {
+		if words := before.Refused[nameOf(query)]; words != "" {
+			n.Refused[nameOf(query)] = words
 		}
 	}
 	return n, nil
 }
 
-// nameOf returns the command of a question with its subcommand.
-func nameOf(question []string) string { return strings.Join(question[:min(2, len(question))], " ") }
+// nameOf returns the command of a query with its subcommand.
+func nameOf(query []string) string { return strings.Join(query[:min(2, len(query))], " ") }
 
 func hostOf(addr string) string {
 	host, _, _ := net.SplitHostPort(addr)
@@ -223,8 +223,8 @@ func (l *collector) options(reply wire.Value) map[string]string {
 	}
 	for _, name := range secrets {
 		if all[name] != "" {
-			mark := sha256.Sum256([]byte(l.salt + all[name]))
-			all[name] = "(hidden " + hex.EncodeToString(mark[:4]) + ")"
+			hash := sha256.Sum256([]byte(l.salt + all[name]))
+			all[name] = "(hidden " + hex.EncodeToString(hash[:4]) + ")"
 		}
 	}
 	return all
