@@ -34,31 +34,39 @@ func main() {
 
 // run runs a command line and returns the exit code.
 func run(args []string) int {
-	understood := false
+	parsed := false
+	root := newRoot(args)
+	root.PersistentPreRun = func(*cobra.Command, []string) { parsed = true }
+	err := usage.Suggest(root, args, root.Execute())
+	return exitCode(err, parsed)
+}
+
+// newRoot returns all commands, ready to execute a command line.
+func newRoot(args []string) *cobra.Command {
 	root := &cobra.Command{
-		Use:              "clusterspec",
-		Short:            "Tests and benchmarks servers that speak Redis Cluster, and includes a reference cluster",
-		Version:          version(),
-		SilenceErrors:    true,
-		SilenceUsage:     true,
-		PersistentPreRun: func(*cobra.Command, []string) { understood = true },
+		Use:           "clusterspec",
+		Short:         "Test and benchmark servers that implement Redis Cluster, or run the reference cluster",
+		Version:       version(),
+		SilenceErrors: true,
+		SilenceUsage:  true,
 	}
 	root.AddCommand(
 		stepscli.Run(version()), stepscli.List(), stepscli.Ladder(version()), stepscli.Check(sim.MeasureLoss),
 		stepscli.Explain(), stepscli.Diff(), stepscli.Merge(), stepscli.Repro(version()),
 		stepscli.Init(version()), stepscli.Badge(),
-		stepscli.Defects(version(), knownDefects()), bench.Command(version(), lent()),
+		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
 		referencecli.Node(), referencecli.ClusterWith(control.Beside),
 		control.CommandWith(version(), access.Lend), control.Ctl(),
 		protocol.Command(), versionCommand(),
 	)
 	usage.Strict(root, args)
+	usage.WrapHelp(root)
 	root.SetArgs(args)
-	return exitCode(usage.Suggest(root, args, root.Execute()), understood)
+	return root
 }
 
-// lent has the functions of the reference that the benchmark measures in this process, as it does not import them.
-func lent() bench.Reference {
+// benchReference passes functions of the reference to the benchmark, which must not import it.
+func benchReference() bench.Reference {
 	return bench.Reference{
 		SlotOf: func(key []byte) uint16 { return uint16(slot.Of(key)) },
 		SimulateBus: func(nodes int, nodeTimeout, watched time.Duration, cpu func() time.Duration) (float64,
@@ -69,20 +77,20 @@ func lent() bench.Reference {
 	}
 }
 
-// exitCode prints the error unless the command did, and returns the exit code. If understood is false, the command line
+// exitCode prints the error unless the command did, and returns the exit code. If parsed is false, the command line
 // was invalid and the command did not run.
-func exitCode(err error, understood bool) int {
+func exitCode(err error, parsed bool) int {
 	if err == nil {
 		return reports.ExitExpected
 	}
-	if exit, isAll := err.(*reports.ExitError); isAll { // the command has printed everything
+	if exit, printed := err.(*reports.ExitError); printed { // the command has printed everything
 		return exit.Code
 	}
 	fmt.Fprintln(os.Stderr, "clusterspec:", access.Hide(err.Error())) // it may contain a URL with a password
 	var exit *reports.ExitError
 	var usage *steps.UsageError
 	switch {
-	case !understood, errors.As(err, &usage):
+	case !parsed, errors.As(err, &usage):
 		return reports.ExitUsage
 	case errors.As(err, &exit):
 		return exit.Code

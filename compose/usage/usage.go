@@ -26,7 +26,7 @@ func Suggest(root *cobra.Command, args []string, err error) error {
 		return err
 	}
 	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) {
-		return withHint(err, cmd, meantFlag(cmd, unknown.GetSpecifiedName()))
+		return withHint(err, cmd, suggestFlag(cmd, unknown.GetSpecifiedName()))
 	}
 	if strings.Contains(err.Error(), " arg(s), ") { // cobra's text gives the number of arguments, but not which ones
 		return fmt.Errorf("%w: %s", err, cmd.UseLine())
@@ -39,17 +39,17 @@ func Suggest(root *cobra.Command, args []string, err error) error {
 	if word == "" {
 		return err
 	}
-	return withHint(fmt.Errorf("%s does not take %q", cmd.CommandPath(), word), cmd, meantArgument(cmd, word))
+	return withHint(fmt.Errorf("%s does not take %q", cmd.CommandPath(), word), cmd, suggestArgument(cmd, word))
 }
 
 func withHint(err error, cmd *cobra.Command, meant string) error {
 	if meant == "" {
-		return fmt.Errorf("%w\n`%s --help` lists what it takes", err, cmd.CommandPath())
+		return fmt.Errorf("%w\n`%s --help` shows the usage", err, cmd.CommandPath())
 	}
 	return fmt.Errorf("%w\nDid you mean: %s %s", err, cmd.CommandPath(), meant)
 }
 
-// extraArgument is the argument quoted at the beginning of a cobra error.
+// extraArgument returns the argument quoted at the beginning of a cobra error.
 func extraArgument(args []string, quotation string) string {
 	i := slices.IndexFunc(args,
 		func(arg string) bool { return strings.HasPrefix(quotation, fmt.Sprintf("%q for ", arg)) })
@@ -59,8 +59,8 @@ func extraArgument(args []string, quotation string) string {
 	return args[i]
 }
 
-// meantFlag is the command's flag that is closest to a misspelt one.
-func meantFlag(cmd *cobra.Command, misspelt string) string {
+// suggestFlag returns the command's flag that is closest to a misspelt one.
+func suggestFlag(cmd *cobra.Command, misspelt string) string {
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	if meant := near.Word(misspelt, known); meant != "" {
@@ -69,9 +69,9 @@ func meantFlag(cmd *cobra.Command, misspelt string) string {
 	return ""
 }
 
-// meantArgument suggests how to write an argument that the command does not take: as a subcommand, a target, or a
+// suggestArgument suggests how to write an argument that the command does not take: as a subcommand, a target, or a
 // selection of features.
-func meantArgument(cmd *cobra.Command, word string) string {
+func suggestArgument(cmd *cobra.Command, word string) string {
 	var commands []string
 	for _, below := range cmd.Commands() {
 		commands = append(commands, below.Name())
@@ -93,5 +93,5 @@ func meantArgument(cmd *cobra.Command, word string) string {
 	if strings.Trim(word, "0123456789") == "" && takes("port") {
 		return "--port " + word
 	}
-	return meantFlag(cmd, word)
+	return suggestFlag(cmd, word)
 }
