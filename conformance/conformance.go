@@ -63,7 +63,7 @@ func Test(t *testing.T, spec string, o Options) {
 		}
 	}
 	for _, x := range report.Results {
-		t.Run(x.Case, func(t *testing.T) { tell(t, report, x) })
+		t.Run(x.Case, func(t *testing.T) { reportResult(t, report, x) })
 	}
 	if d := report.Declaration; d != nil {
 		for _, s := range d.Stale {
@@ -72,13 +72,13 @@ func Test(t *testing.T, spec string, o Options) {
 	}
 	for _, missing := range report.Targets {
 		if !missing.Joined {
-			t.Errorf("%s did not join: %s", missing.Name, missing.Reason)
+			t.Errorf("%s could not be tested: %s", missing.Name, missing.Reason)
 		}
 	}
 	switch code := report.Exit(); {
 	case code == reports.ExitNothing:
 		t.Error("no scenario ran")
-	case code != reports.ExitExpected && !t.Failed(): // skipped scenarios alone would read as good
+	case code != reports.ExitExpected && !t.Failed(): // skipped scenarios alone would look like success
 		t.Error(report.Headline())
 	}
 }
@@ -86,7 +86,7 @@ func Test(t *testing.T, spec string, o Options) {
 // run runs the suite and applies the declaration to the report.
 func run(t *testing.T, spec string, o Options) *reports.Report {
 	t.Helper()
-	name, judged, err := catalog.ParseNamed(spec, target.Env{})
+	name, server, err := catalog.ParseNamed(spec, target.Env{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 	}
 	const parallel = 2
 	options := steps.Options{
-		Targets: []target.Target{target.FormedBy(judged, o.Form)}, Names: []string{name}, Features: files, IDs: o.IDs,
+		Targets: []target.Target{target.FormedBy(server, o.Form)}, Names: []string{name}, Features: files, IDs: o.IDs,
 		Tags: o.Tags, Levels: o.Levels, Require: o.Require, Retry: o.Retry,
 		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed),
 		Suite: "go test", Command: []string{"go", "test"},
@@ -144,11 +144,11 @@ func (o *Options) selectFrom(known *declaration.File) {
 	}
 }
 
-// tell reports a result as that of a subtest.
-func tell(t *testing.T, report *reports.Report, x reports.Result) {
+// reportResult passes, skips or fails a subtest according to a result.
+func reportResult(t *testing.T, report *reports.Report, x reports.Result) {
 	switch {
 	case x.Declared != nil && x.Declared.Stale != "":
-		t.Errorf("declared, and no longer so: %s", x.Declared.Stale)
+		t.Errorf("stale declaration: %s", x.Declared.Stale)
 	case x.Verdict == reports.Pass:
 	case x.Verdict == reports.Deviation:
 		t.Skipf("declared: %s", x.Declared.Reason)

@@ -46,7 +46,7 @@ func TestFailuresFail(t *testing.T) {
 			"got        error \"ASK 12182"},
 		"exec:" + server + " node": {"--- FAIL: TestCrippled/redirection/moved/1",
 			"it passes; the entry can go", "--- PASS: TestCrippled/redirection/moved/2"},
-		"exec:no-such-program":                                 {"did not join", "no scenario ran"},
+		"exec:no-such-program":                                 {"could not be tested", "no scenario ran"},
 		"exec:" + server + " node --rename-command CLUSTER ''": {"wait for commands"},
 	} {
 		out, err := outcome(spec)

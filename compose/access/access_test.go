@@ -60,10 +60,10 @@ func TestParseErrorsHidePasswords(t *testing.T) {
 		"localhost":                           "not host:port",
 		"localhost:0":                         "not host:port",
 		"redis://":                            "not host:port",
-		"http://u:hunter2@localhost:7000":     "begins with redis://",
-		"redis://u:hunter2@localhost:7000/3":  "database 0 only",
+		"http://u:hunter2@localhost:7000":     "must begin with redis://",
+		"redis://u:hunter2@localhost:7000/3":  "only has database 0",
 		"redis://u:hunter2@localhost:port":    "not host:port",
-		"redis://u:hunter2%zz@localhost:7000": "written %25",
+		"redis://u:hunter2%zz@localhost:7000": "written as %25",
 		"redis://u:hunter2@localhost:7000,redis://u:other@localhost:7001": "same scheme, user and password",
 	} {
 		_, _, err := access.Parse(text, access.Access{})
@@ -72,7 +72,7 @@ func TestParseErrorsHidePasswords(t *testing.T) {
 		}
 	}
 	if _, _, err := access.Parse("redis://localhost:7000", access.Access{TLS: &tls.Config{}}); err == nil ||
-		!strings.Contains(err.Error(), "leave out --tls") {
+		!strings.Contains(err.Error(), "remove --tls") {
 		t.Error(err)
 	}
 }
@@ -156,11 +156,11 @@ func TestFlags(t *testing.T) {
 		t.Errorf("%+v, %v", a, err)
 	}
 	for want, args := range map[string][]string{
-		"belong together":         {"--cert", cert},
-		"no such file":            {"--cacert", "/nowhere/ca.crt"},
-		"there is no certificate": {"--cacert", key},
-		"leave out one":           {"--askpass", "--pass", "x"},
-		"private key":             {"--cert", cert, "--key", cert},
+		"must be given together": {"--cert", cert},
+		"no such file":           {"--cacert", "/nowhere/ca.crt"},
+		"no PEM certificate":     {"--cacert", key},
+		"cannot combine":         {"--askpass", "--pass", "x"},
+		"private key":            {"--cert", cert, "--key", cert},
 	} {
 		if _, err := flags(t, args...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v; want %q", args, err, want)
@@ -219,19 +219,19 @@ func TestTrouble(t *testing.T) {
 		{ended, with("--insecure"), ""},
 		{ended, with("--insecure", "--pass", "needless"), ""}, // redis-cli accepts this too
 		{secured, with("--cacert", ca.File, "--pass", "wrong"),
-			"does not take the password of the default user (WRONGPASS)"},
+			"rejected the password of the default user (WRONGPASS)"},
 		{secured, with("--cacert", ca.File, "--user", "ann", "--pass", "good"),
-			"does not take the password of user ann"},
+			"rejected the password of user ann"},
 		{secured, with("--tls", "--pass", "good"), "add --cacert FILE"},
 		{secured, with("--cacert", other.File, "--pass", "good"), "add --cacert FILE"},
 		{secured, with(), "add --tls"},
 		{secured, with("--pass", "good"), "add --tls"},
-		{plain, good, "leave out --tls"},
+		{plain, good, "remove --tls"},
 		{ended, with("--cacert", ca.File), "renew it"},
 		{strict, with("--cacert", ca.File), "add --cert FILE --key FILE"},
 		{strict, with("--cacert", ca.File, "--pass", "x"), "add --cert FILE --key FILE"},
 		{strict, with("--cacert", ca.File, "--cert", foreign, "--key", foreignKey),
-			"does not take the certificate of --cert"},
+			"rejected the client certificate"},
 	} {
 		reply, err := target.Ask(access.With(ctx, test.way), test.addr, "PING")
 		if test.want == "" && (err != nil || reply.Text != "PONG") ||

@@ -38,16 +38,16 @@ func (a Access) DialThrough(ctx context.Context, addr string, through func(plain
 	if a.TLS == nil {
 		return through(plain), nil
 	}
-	shaking, cancel := context.WithTimeout(ctx, handshakeLimit)
+	limited, cancel := context.WithTimeout(ctx, handshakeLimit)
 	defer cancel()
 	secured := tls.Client(through(plain), a.configFor(addr))
-	if err := secured.HandshakeContext(shaking); err != nil {
+	if err := secured.HandshakeContext(limited); err != nil {
 		plain.Close()
 		err = a.Explain(ctx, addr, err)
 		if known := (*Trouble)(nil); errors.As(err, &known) {
 			return nil, known
 		}
-		return nil, fmt.Errorf("dialing %s by TLS: %w", addr, err)
+		return nil, fmt.Errorf("dialing %s with TLS: %w", addr, err)
 	}
 	return secured, nil
 }
@@ -82,17 +82,17 @@ func (a Access) Explain(ctx context.Context, addr string, err error) error {
 	if known := (*Trouble)(nil); err == nil || errors.As(err, &known) {
 		return err
 	}
-	if text := a.meaning(ctx, addr, err); text != "" {
+	if text := a.diagnose(ctx, addr, err); text != "" {
 		return &Trouble{text, err}
 	}
 	return err
 }
 
-func (a Access) meaning(ctx context.Context, addr string, err error) string {
+func (a Access) diagnose(ctx context.Context, addr string, err error) string {
 	if a.TLS == nil {
 		// A TLS server closes a plain connection or sends an alert, neither of which is a reply.
 		if !isTimeout(err) && !errors.Is(err, syscall.ECONNREFUSED) && speaksTLS(ctx, addr) {
-			return fmt.Sprintf("%s speaks TLS, not plain text: add --tls (and --cacert FILE), or write rediss://", addr)
+			return fmt.Sprintf("%s speaks TLS, not plain text: add --tls (and --cacert FILE), or use rediss://", addr)
 		}
 		return ""
 	}
@@ -108,30 +108,29 @@ func (a Access) meaning(ctx context.Context, addr string, err error) string {
 	}
 	switch {
 	case errors.As(err, &noTLS), isTimeout(err) && speaksPlain(ctx, addr):
-		return fmt.Sprintf("%s speaks plain text, not TLS: leave out --tls, or write redis://", addr)
+		return fmt.Sprintf("%s speaks plain text, not TLS: remove --tls, or use redis://", addr)
 	case errors.As(err, &authority):
 		by := "an authority"
 		if authority.Cert != nil && authority.Cert.Issuer.String() != "" {
 			by = fmt.Sprintf("%q", authority.Cert.Issuer)
 		}
 		return fmt.Sprintf(
-			"the certificate of %s is signed by %s, which is not trusted here: add --cacert FILE with the "+
-				"certificate of that authority, "+
-				"or --insecure to take any", addr, by)
+			"the certificate of %s is signed by %s, which is not trusted: add --cacert FILE with that CA's "+
+				"certificate, or --insecure to skip verification", addr, by)
 	case errors.As(err, &name):
 		return fmt.Sprintf(
-			"the certificate of %s is for another name (%v): say --sni NAME, or add --cacert FILE to trust all that "+
-				"its authority signed", addr, err)
+			"the certificate of %s is for another name (%v): add --sni NAME, or --cacert FILE to trust every "+
+				"certificate of its CA", addr, err)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return fmt.Sprintf(
-			"the certificate of %s is good from %s to %s only: renew it, or add --insecure to take it all the same",
+			"the certificate of %s is only valid from %s to %s: renew it, or add --insecure to skip verification",
 			addr,
 			invalid.Cert.NotBefore.Format(time.RFC3339), invalid.Cert.NotAfter.Format(time.RFC3339))
 	case (strings.Contains(alert, "certificate") || strings.Contains(alert, "handshake failure")) &&
 		len(a.TLS.Certificates) == 0:
-		return fmt.Sprintf("%s wants a certificate of its clients (%s): add --cert FILE --key FILE", addr, alert)
+		return fmt.Sprintf("%s requires a client certificate (%s): add --cert FILE --key FILE", addr, alert)
 	case strings.Contains(alert, "certificate"):
-		return fmt.Sprintf("%s does not take the certificate of --cert: %s", addr, alert)
+		return fmt.Sprintf("%s rejected the client certificate: %s", addr, alert)
 	}
 	return ""
 }
@@ -207,16 +206,15 @@ func (a Access) Refused(addr, reply string) error {
 		who = "user " + a.User
 	}
 	code, _, _ := strings.Cut(reply, " ")
-	text := fmt.Sprintf("%s does not let in %s: %s", addr, who, a.HideIn(reply))
+	text := fmt.Sprintf("%s refused to authenticate %s: %s", addr, who, a.HideIn(reply))
 	switch code {
 	case "WRONGPASS":
 		text = fmt.Sprintf(
-			"%s does not take the password of %s (WRONGPASS): give it by REDISCLI_AUTH, --askpass or --pass, and the "+
-				"user by --user", addr, who)
+			"%s rejected the password of %s (WRONGPASS): set the password with REDISCLI_AUTH, --askpass or --pass, "+
+				"and the user with --user", addr, who)
 	case "NOAUTH":
 		text = fmt.Sprintf(
-			"%s asks for a password: give it by REDISCLI_AUTH, --askpass or --pass, and the user, if it is not the "+
-				"default one, by --user", addr)
+			"%s asks for a password: set it with REDISCLI_AUTH, --askpass or --pass, and an ACL user with --user", addr)
 	}
 	return &Trouble{text, nil}
 }

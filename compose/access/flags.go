@@ -31,16 +31,16 @@ type Flags struct {
 
 // Add defines the flags.
 func (f *Flags) Add(flags *pflag.FlagSet) {
-	flags.BoolVar(&f.tls, "tls", false, "connect by TLS; rediss:// says the same")
+	flags.BoolVar(&f.tls, "tls", false, "connect with TLS; implied by rediss://")
 	flags.StringVar(&f.cacert, "cacert", "",
-		"file with the certificates that the servers' are signed by (default: this machine's)")
-	flags.StringVar(&f.cert, "cert", "", "file with the client's certificate, for servers that want one")
-	flags.StringVar(&f.key, "key", "", "file with its private key")
-	flags.StringVar(&f.sni, "sni", "", "name of the server that is asked for by TLS")
-	flags.BoolVar(&f.insecure, "insecure", false, "take any certificate")
-	flags.StringVar(&f.user, "user", "", "user to log in as (default: the default user)")
-	flags.StringVar(&f.pass, "pass", "", "password; the variable REDISCLI_AUTH shows it to nobody else on this machine")
-	flags.BoolVar(&f.askpass, "askpass", false, "ask for the password")
+		"CA certificate file (default: the system's certificates)")
+	flags.StringVar(&f.cert, "cert", "", "client certificate file")
+	flags.StringVar(&f.key, "key", "", "client private key file")
+	flags.StringVar(&f.sni, "sni", "", "TLS server name (SNI)")
+	flags.BoolVar(&f.insecure, "insecure", false, "skip certificate verification")
+	flags.StringVar(&f.user, "user", "", "ACL user name (default: the default user)")
+	flags.StringVar(&f.pass, "pass", "", "password; use REDISCLI_AUTH instead to keep it out of the process list")
+	flags.BoolVar(&f.askpass, "askpass", false, "prompt for the password")
 }
 
 // Access evaluates flags and variables. It reads the certificates and prompts for the password if asked to, but only
@@ -72,7 +72,7 @@ func (f *Flags) Access() (Access, error) {
 func (f *Flags) password() (Secret, error) {
 	switch {
 	case f.pass != "" && f.askpass:
-		return "", errors.New("--pass says the password and --askpass asks for it: leave out one")
+		return "", errors.New("cannot combine --pass with --askpass")
 	case f.pass != "":
 		return Secret(f.pass), nil
 	case f.askpass:
@@ -92,7 +92,7 @@ func (f *Flags) config() (*tls.Config, error) {
 	}
 	config := &tls.Config{ServerName: f.sni, InsecureSkipVerify: f.insecure}
 	if (f.cert == "") != (f.key == "") {
-		return nil, errors.New("--cert and --key belong together: the certificate and its private key")
+		return nil, errors.New("--cert and --key must be given together")
 	}
 	if f.cert != "" {
 		pair, err := tls.LoadX509KeyPair(f.cert, f.key)
@@ -108,7 +108,7 @@ func (f *Flags) config() (*tls.Config, error) {
 		}
 		authorities := x509.NewCertPool()
 		if !authorities.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("--cacert %s: there is no certificate in it; it has to be a file in PEM form",
+			return nil, fmt.Errorf("--cacert %s: no PEM certificate found",
 				f.cacert)
 		}
 		Trust(config, authorities)
@@ -121,11 +121,11 @@ func (f *Flags) config() (*tls.Config, error) {
 func Trust(config *tls.Config, authorities *x509.CertPool) {
 	config.RootCAs, config.InsecureSkipVerify = authorities, true
 	config.VerifyConnection = func(state tls.ConnectionState) error {
-		between := x509.NewCertPool()
+		intermediates := x509.NewCertPool()
 		for _, c := range state.PeerCertificates[1:] {
-			between.AddCert(c)
+			intermediates.AddCert(c)
 		}
-		_, err := state.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: between})
+		_, err := state.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: intermediates})
 		return err
 	}
 }

@@ -42,7 +42,7 @@ func Parse(text string, otherwise Access) (addrs []string, a Access, err error) 
 		}
 		if i > 0 && (own.User != a.User || own.Password != a.Password || (own.TLS == nil) != (a.TLS == nil)) {
 			return nil, Access{},
-				fmt.Errorf("%s: the URLs of one cluster need the same scheme, user and password", Hide(text))
+				fmt.Errorf("%s: all URLs of a cluster must have the same scheme, user and password", Hide(text))
 		}
 		a = own
 		addrs = append(addrs, hosts...)
@@ -72,13 +72,13 @@ func parseURL(text string, otherwise Access) (a Access, addrs []string, err erro
 		rest = inURL
 		secured, known := schemes[strings.ToLower(scheme)]
 		if !known {
-			return a, nil, fmt.Errorf("%s: a URL begins with redis:// or, for TLS, with rediss://", Hide(text))
+			return a, nil, fmt.Errorf("%s: a URL must begin with redis:// or, for TLS, with rediss://", Hide(text))
 		}
 		switch {
 		case secured && a.TLS == nil:
 			a.TLS = &tls.Config{}
 		case !secured && a.TLS != nil:
-			return a, nil, fmt.Errorf("%s: redis:// is plain text: write rediss://, or leave out --tls", Hide(text))
+			return a, nil, fmt.Errorf("%s: redis:// is plain text: use rediss://, or remove --tls", Hide(text))
 		}
 		if at := strings.LastIndex(rest, "@"); at >= 0 {
 			if err := a.login(rest[:at]); err != nil {
@@ -88,7 +88,7 @@ func parseURL(text string, otherwise Access) (a Access, addrs []string, err erro
 		}
 		host, path, _ := strings.Cut(rest, "/")
 		if database := strings.Trim(path, "/"); database != "" && database != "0" {
-			return a, nil, fmt.Errorf("%s: a cluster has database 0 only", Hide(text))
+			return a, nil, fmt.Errorf("%s: a cluster only has database 0", Hide(text))
 		}
 		rest = host
 	}
@@ -112,7 +112,7 @@ func (a *Access) login(text string) error {
 	user, userErr := url.PathUnescape(user)
 	password, passwordErr := url.PathUnescape(password)
 	if userErr != nil || passwordErr != nil {
-		return errors.New("a % in a user or password is written %25")
+		return errors.New("a % in a user name or password must be written as %25")
 	}
 	a.User = cmp.Or(user, a.User)
 	a.Password = cmp.Or(Secret(password), a.Password)

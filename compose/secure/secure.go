@@ -35,7 +35,7 @@ func ParseMeans(text string) (m Means, err error) {
 		case "auth":
 			m.Auth = true
 		default:
-			return m, fmt.Errorf("%q is neither tls nor auth; tls,auth is both", word)
+			return m, fmt.Errorf("unknown mode %q; use tls, auth or tls,auth", word)
 		}
 	}
 	return m, nil

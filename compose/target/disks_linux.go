@@ -52,7 +52,7 @@ func NewDisks(dirs []string) (*Disks, error) {
 
 func noDisks(err error) error {
 	return &Unavailable{Reason: fmt.Sprintf(
-		"this machine does not let its users mount a small disk for a node (in a user namespace): %v", err)}
+		"cannot mount a small disk for a node in a user namespace: %v", err)}
 }
 
 // Path is the path of a folder's disk from outside the namespace.

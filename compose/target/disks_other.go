@@ -7,7 +7,7 @@ type Disks struct{}
 
 // NewDisks returns an *Unavailable error.
 func NewDisks([]string) (*Disks, error) {
-	return nil, &Unavailable{Reason: "a small disk for a node needs the namespaces of Linux"}
+	return nil, &Unavailable{Reason: "mounting a small disk for a node requires Linux namespaces"}
 }
 
 // Path returns dir.

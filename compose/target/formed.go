@@ -62,7 +62,7 @@ func (f *formedBy) form(ctx context.Context, plan Plan) error {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(plan.lines()), &said, &said
 	cmd.WaitDelay = time.Second
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("the command that forms clusters, %s, has failed: %w\n%s", f.command,
+		return fmt.Errorf("the --form command %s failed: %w\n%s", f.command,
 			errors.Join(err, context.Cause(ctx)), LogEnds(said.String()))
 	}
 	return nil

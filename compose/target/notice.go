@@ -12,31 +12,31 @@ const noticeAfter = 3 * time.Second
 
 type noticeKey struct{}
 
-// WithNotice has tell called once for each node that takes longer than noticeAfter to answer.
-func WithNotice(ctx context.Context, tell func(string)) context.Context {
-	return context.WithValue(ctx, noticeKey{}, tell)
+// WithNotice returns a context that calls notify once for each node that takes longer than noticeAfter to answer.
+func WithNotice(ctx context.Context, notify func(string)) context.Context {
+	return context.WithValue(ctx, noticeKey{}, notify)
 }
 
-// notice starts the timer for a node at an address. The returned function stops it; tell is not called after that.
+// notice starts the timer for a node at an address. The returned function stops it; notify is not called after that.
 func notice(ctx context.Context, addr string) (done func()) {
-	tell, wanted := ctx.Value(noticeKey{}).(func(string))
+	notify, wanted := ctx.Value(noticeKey{}).(func(string))
 	if !wanted {
 		return func() {}
 	}
-	patience := startLimit
+	limit := startLimit
 	if end, limited := ctx.Deadline(); limited {
-		patience = min(patience, time.Until(end)).Round(time.Second)
+		limit = min(limit, time.Until(end)).Round(time.Second)
 	}
-	var telling sync.WaitGroup
-	telling.Add(1)
+	var notifying sync.WaitGroup
+	notifying.Add(1)
 	timer := time.AfterFunc(noticeAfter, func() {
-		defer telling.Done()
-		tell(fmt.Sprintf("no PONG from %s yet; it has %v in all", addr, patience))
+		defer notifying.Done()
+		notify(fmt.Sprintf("no PONG from %s yet; waiting up to %v", addr, limit))
 	})
 	return func() {
 		if timer.Stop() {
-			telling.Done()
+			notifying.Done()
 		}
-		telling.Wait()
+		notifying.Wait()
 	}
 }

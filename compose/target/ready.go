@@ -64,7 +64,7 @@ func ping(ctx context.Context, addr string) error {
 	case refused != nil:
 		return refused
 	case !reply.IsError(): // a server that is loading or starting replies with an error
-		return &refusal{fmt.Sprintf("PING was answered by %s, and not by PONG", reply.Brief())}
+		return &refusal{fmt.Sprintf("PING returned %s instead of PONG", reply.Brief())}
 	}
 	return &unready{reply}
 }
@@ -72,7 +72,7 @@ func ping(ctx context.Context, addr string) error {
 // unready is the error reply to PING of a server that is still starting.
 type unready struct{ reply wire.Value }
 
-func (u *unready) Error() string { return "PING was answered by " + u.reply.Brief() }
+func (u *unready) Error() string { return "PING returned " + u.reply.Brief() }
 
 // Ask sends one command on a new connection and returns the reply.
 func Ask(ctx context.Context, addr string, args ...string) (wire.Value, error) {
@@ -98,8 +98,8 @@ func Ask(ctx context.Context, addr string, args ...string) (wire.Value, error) {
 func Unanswered(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || TimedOut(err) {
 		return fmt.Errorf(
-			"%w; PING was answered, and every command has to be: one that the server does not know by an error, such "+
-				"as \"-ERR unknown command\"", err)
+			"%w; the server answers PING, but must answer every command, and unknown ones with an error such as "+
+				"\"-ERR unknown command\"", err)
 	}
 	return err
 }
@@ -123,9 +123,8 @@ func Refusal(addr string, reply wire.Value) error {
 		return nil
 	case strings.HasPrefix(reply.Text, "NOAUTH"):
 		return &refusal{fmt.Sprintf(
-			"the server at %s asks for a password: one that runs is told it by REDISCLI_AUTH, --askpass or --pass "+
-				"(and --user); "+
-				"one that the suite starts has to start without requirepass", addr)}
+			"the server at %s asks for a password: for a running server, set REDISCLI_AUTH, --askpass or --pass (and "+
+				"--user); a server that clusterspec starts must not set requirepass", addr)}
 	case strings.Contains(reply.Text, "cluster support disabled"):
 		return &refusal{fmt.Sprintf("the server at %s is not in cluster mode: start it with cluster-enabled yes", addr)}
 	}

@@ -100,7 +100,7 @@ func (b *Bundle) readme() string {
 	c, x, target := b.Report.Cases[0], b.result(), b.target()
 	fmt.Fprintf(&t, "# %s on %s: %s\n\n%s (%s)\n\n", c.ID, target.Name, x.Verdict.Word(), c.Title, c.Level)
 	for _, line := range [][2]string{
-		{"Required", c.Rule}, {"Source", c.Source}, {"What came", x.Reason}, {"Target", target.Spec},
+		{"Required", c.Rule}, {"Source", c.Source}, {"Result", x.Reason}, {"Target", target.Spec},
 		{"Server", strings.TrimSpace(target.Server + " " + target.Version)},
 		{"Digest", target.Digest}, {"Profile", target.Profile}, {"Suite", b.Report.Suite},
 		{"Seed", fmt.Sprint(b.Report.Seed)},
@@ -113,14 +113,14 @@ func (b *Bundle) readme() string {
 	t.WriteString(`
 | file | what it is |
 | :-- | :-- |
-| explain.txt | the result as a page: steps, expected and got, course, beliefs |
-| reproduce.sh | the suite's own command for this scenario, with the seed |
+| explain.txt | the result: steps, expected and actual reply, timeline, and each node's view |
+| reproduce.sh | the command that reruns this scenario with the same seed |
 | reproduce_test.go | the same as a Go test |
-| client.sh | what the scenario's clients sent, as a script of redis-cli for a cluster of your own |
-| wire.log | every request and reply on client ports, those of the suite's polling included |
+| client.sh | a redis-cli script that sends the scenario's requests to your own cluster |
+| wire.log | every request and reply on client ports, including the suite's polling |
 | bus.log | every frame on the cluster bus |
-| nodes/NAME/ | CLUSTER NODES and nodes.conf when the scenario began (before), when it ended or failed (at), and after the cluster had time to come to rest (after); the log |
-| report.json | the result in full |
+| nodes/NAME/ | CLUSTER NODES and nodes.conf at the start (before), at the end or failure (at), and once the cluster has settled (after); the node's log |
+| report.json | the complete result as JSON |
 `)
 	return t.String()
 }

@@ -80,8 +80,8 @@ func TestBundleOfAScenario(t *testing.T) {
 	}
 }
 
-// TestClientScriptSendsWhatWasSent expects that all bytes pass through the shell and redis-cli unchanged, and that ids
-// and addresses are replaced.
+// TestClientScript expects that all bytes pass through the shell and redis-cli unchanged, and that ids and addresses
+// are replaced.
 func TestClientScript(t *testing.T) {
 	c, err := redisServer(t).Start(t.Context(), target.Topology{Nodes: 1})
 	if err != nil {

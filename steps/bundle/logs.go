@@ -13,7 +13,7 @@ import (
 // wireLog lists all requests and replies, one per line.
 func (b *Bundle) wireLog() string {
 	var t strings.Builder
-	t.WriteString("# seconds  who -> node  request  =>  reply; faults are lines of ***\n")
+	t.WriteString("# seconds  who -> node  request  =>  reply; *** marks a fault\n")
 	faults := b.Recording.Faults
 	for _, s := range b.Recording.Wire {
 		at := s.At.Sub(b.Recording.Began)
@@ -72,16 +72,16 @@ func (b *Bundle) busLog() string {
 	var t strings.Builder
 	t.WriteString("# seconds  from -> to  frame; a negative time is before the scenario began\n")
 	if frames := b.Recording.Frames; len(frames) > 0 {
-		t.WriteString("# the run of the result\n")
+		t.WriteString("# the first run\n")
 		writeFrames(&t, frames, b.Recording.Began, b.names(b.Recording))
 	}
 	switch {
 	case b.Watched != nil:
-		fmt.Fprintf(&t, "# a second run, with a proxy in the path of every link; its verdict: %s\n",
+		fmt.Fprintf(&t, "# a second run, with a proxy on every link; its verdict: %s\n",
 			b.Result.Verdict.Word())
 		writeFrames(&t, b.Watched.Frames, b.Watched.Began, b.names(b.Watched))
 	case b.Unwatched != "":
-		fmt.Fprintf(&t, "# the links were not watched: %s\n", b.Unwatched)
+		fmt.Fprintf(&t, "# the links were not recorded: %s\n", b.Unwatched)
 	}
 	return t.String()
 }

@@ -12,8 +12,9 @@ import (
 
 // reproduce returns a script that runs the scenario with the suite.
 func (b *Bundle) reproduce() string {
-	return "#!/bin/sh\n# Runs the scenario again, from the folder that the target's command line is written " +
-		"for.\nexec " + b.Report.RerunCommand(b.target().Spec, b.id()) + "\n"
+	return "#!/bin/sh\n" +
+		"# Reruns the scenario. Start it in the same folder as the original run.\n" +
+		"exec " + b.Report.RerunCommand(b.target().Spec, b.id()) + "\n"
 }
 
 // goTest returns the same as a Go test.
@@ -36,13 +37,13 @@ func TestReproduce(t *testing.T) {
 // requests to a node use one connection, which MULTI and ASKING need. Ids, addresses and ports of nodes are variables.
 func (b *Bundle) clientScript() string {
 	var t strings.Builder
-	fmt.Fprintf(&t, "#!/bin/sh\n# What the clients of %s sent to %s, to be sent to a cluster of your own:\n", b.id(),
+	fmt.Fprintf(&t, "#!/bin/sh\n# The requests of scenario %s on %s, to replay on your own cluster:\n", b.id(),
 		b.target().Name)
 	for _, step := range b.Report.Cases[0].Steps {
 		t.WriteString("#   " + strings.ReplaceAll(step, "\n", "\n#     ") + "\n")
 	}
-	t.WriteString("# Set the addresses of its nodes. What came in the recorded run is told before each block; what " +
-		"was done to nodes and links is yours to do.\n")
+	t.WriteString("# Set the addresses of your nodes below. The recorded replies are listed before each block.\n" +
+		"# The script pauses where you have to cause a fault, such as killing a node.\n")
 	for _, n := range b.nodes() {
 		fmt.Fprintf(&t, "%[1]s=${%[1]s:-%[2]s}; %[1]s_HOST=${%[1]s%%:*}; %[1]s_PORT=${%[1]s##*:}; "+
 			"%[1]s_ID=$(redis-cli -h \"$%[1]s_HOST\" -p \"$%[1]s_PORT\" CLUSTER MYID)\n", n.Name, n.Addr)
@@ -71,20 +72,20 @@ func (b *Bundle) clientScript() string {
 
 // block has the requests for one node on one connection.
 type block struct {
-	node           string
-	requests, came strings.Builder
+	node              string
+	requests, replies strings.Builder
 }
 
 func (b *block) add(s steps.Spoken, names *strings.Replacer) {
 	b.node = s.Node
 	b.requests.WriteString(names.Replace(quoted(s.Request)) + "\n")
-	b.came.WriteString("# came: " + strings.Join(strings.Fields(s.Reply.String()), " ") + "\n")
+	b.replies.WriteString("# reply: " + strings.Join(strings.Fields(s.Reply.String()), " ") + "\n")
 }
 
 func (b *block) writeTo(t *strings.Builder) {
 	if b.node != "" {
 		fmt.Fprintf(t, "\n%[2]sredis-cli -h \"$%[1]s_HOST\" -p \"$%[1]s_PORT\" <<EOF\n%[3]sEOF\n", b.node,
-			b.came.String(), b.requests.String())
+			b.replies.String(), b.requests.String())
 	}
 	*b = block{}
 }

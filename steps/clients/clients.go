@@ -66,7 +66,7 @@ func Add(l Library) { libraries = append(libraries, l) }
 func Find(name string) (Library, error) {
 	i := slices.IndexFunc(libraries, func(l Library) bool { return l.Name == name })
 	if i < 0 {
-		return Library{}, fmt.Errorf("there is no client library %q; known are %q", name, Names())
+		return Library{}, fmt.Errorf("unknown client library %q; known libraries: %q", name, Names())
 	}
 	return libraries[i], nil
 }
@@ -79,4 +79,4 @@ func Pairs(words []string) (keys, values []string) {
 	return keys, values
 }
 
-func unknownVerb(verb string) error { return fmt.Errorf("there is no verb %q", verb) }
+func unknownVerb(verb string) error { return fmt.Errorf("unknown verb %q", verb) }

@@ -111,7 +111,7 @@ func run(ctx context.Context, name string, command ...string) (*running, error) 
 	go c.read(answers)
 	who, err := c.answer(ctx)
 	if err == nil && who[0] != name {
-		err = fmt.Errorf("it does not say who it is, but %q", who)
+		err = fmt.Errorf("expected its name and version, got %q", who)
 	}
 	if err != nil {
 		c.Close()

@@ -12,7 +12,7 @@ func TestMissingLibraries(t *testing.T) {
 	for what, c := range map[string]struct{ interpreter, flag, want string }{
 		"no interpreter":          {"no-such-interpreter", "-c", "no such file"},
 		"a program that ends":     {"false", "-c", "exit status 1"},
-		"a program that is wrong": {"echo", "-c", "does not say who it is"},
+		"a program that is wrong": {"echo", "-c", "expected its name and version"},
 	} {
 		p := program{"redis-py", c.interpreter, c.flag, "redis-py.py", "python3-redis"}
 		got := p.library().Missing()

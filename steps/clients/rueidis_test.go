@@ -97,7 +97,7 @@ func (c *ofRueidis) Do(ctx context.Context, verb string, words ...string) ([]str
 	case "receive":
 		return c.receive(ctx, words[0])
 	}
-	return nil, fmt.Errorf("there is no verb %q", verb)
+	return nil, fmt.Errorf("unknown verb %q", verb)
 }
 
 func (c *ofRueidis) pipeline(ctx context.Context, words []string) ([]string, error) {

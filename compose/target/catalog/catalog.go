@@ -31,18 +31,18 @@ func Forms() []Form {
 	return []Form{
 		{"reference", "the reference cluster, inside this process", embedded.Spec, parseEmbedded},
 		{"reference:OPTION=VALUE",
-			"the same with options for its nodes, such as defect=ask-for-moved; separate several by spaces",
+			"the reference with node options, such as defect=ask-for-moved, separated by spaces",
 			embedded.Spec + ":", parseConfigured},
 		{"redis-server", "redis-server on PATH", "redis-server", parseProgram},
 		{"valkey-server", "valkey-server on PATH", "valkey-server", parseProgram},
 		{"exec:COMMAND", "any program; {port} {busport} {dir} {timeout} {name} {conf} {options} are filled in", "exec:",
 			parseProgram},
-		{"docker:IMAGE", "any image whose server takes redis-server's arguments; docker:packed is redis-server on PATH",
+		{"docker:IMAGE", "any image that takes redis-server's arguments; docker:packed packs the local redis-server",
 			"docker:", parseImage},
 		{"addr:HOST:PORT,...",
-			"a running cluster, of which one node is enough; with TLS: addr:rediss://USER:PASSWORD@HOST:PORT",
+			"a running cluster; one node is enough. With TLS: addr:rediss://USER:PASSWORD@HOST:PORT",
 			addresses, parseAddresses},
-		{"mix:TARGET+TARGET...", "one cluster whose nodes are of these kinds in turn; double a + within a target",
+		{"mix:TARGET+TARGET...", "one cluster whose nodes alternate between these targets; write a literal + as ++",
 			mixed.Prefix, parseMix},
 	}
 }

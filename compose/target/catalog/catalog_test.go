@@ -38,18 +38,18 @@ func TestParseRefuses(t *testing.T) {
 	for spec, want := range map[string]string{
 		"":                    "unknown form (known: reference, reference:OPTION=VALUE, redis-server,",
 		"redis":               "unknown form",
-		"reference:":          "no settings are named",
+		"reference:":          "expected OPTION=VALUE",
 		"reference:x":         "x is not OPTION=VALUE",
 		"redis-server --port": "unknown form",
 		"127.0.0.1:7000":      "unknown form",
-		"exec:":               "no program is named",
+		"exec:":               "program name is missing",
 		"exec:server {potr}":  "unknown placeholder {potr}",
-		"docker:":             "name of an image",
+		"docker:":             "expected an image name",
 		"addr:":               "is not host:port",
 		"addr:host":           "is not host:port",
-		"mix:":                "at least two kinds",
+		"mix:":                "at least two targets",
 		"mix:reference+rdis":  `mix:reference+rdis: target "rdis": unknown form`,
-		"mix:reference+exec:": "no program is named",
+		"mix:reference+exec:": "program name is missing",
 	} {
 		got, err := Parse(spec, target.Env{})
 		if got != nil || err == nil || !strings.Contains(err.Error(), want) {

@@ -46,7 +46,7 @@ func discoverImage(ctx context.Context, env target.Env) Found {
 	if packed.Unavailable != "" {
 		return pinned
 	}
-	packed.Note = "stands in for " + pinned.Spec + ": " + pinned.Unavailable
+	packed.Note = "replaces " + pinned.Spec + ": " + pinned.Unavailable
 	return packed
 }
 

@@ -31,9 +31,9 @@ func SplitName(text string) (name, spec string, err error) {
 	name = strings.TrimSpace(name)
 	switch {
 	case name == "":
-		return "", "", fmt.Errorf("target %q: there is no name before the =", text)
+		return "", "", fmt.Errorf("target %q: the name before = is missing", text)
 	case strings.ContainsFunc(name, unicode.IsControl):
-		return "", "", fmt.Errorf("target %q: a name is one line of text", text)
+		return "", "", fmt.Errorf("target %q: a name must be a single line of text", text)
 	}
 	return name, spec, nil
 }

@@ -38,10 +38,10 @@ func TestParseNamed(t *testing.T) {
 
 func TestParseNamedRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		"=reference":       "no name before the =",
-		" =reference":      "no name before the =",
-		"a\nb=reference":   "one line",
-		"mine=exec:":       "no program is named",
+		"=reference":       "the name before = is missing",
+		" =reference":      "the name before = is missing",
+		"a\nb=reference":   "a single line",
+		"mine=exec:":       "program name is missing",
 		"mine=./my-server": "did you mean mine=exec:./my-server?",
 		"mine=nonsense":    "unknown form (known:",
 	} {

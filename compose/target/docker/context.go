@@ -49,14 +49,14 @@ func environmentOf(name, config string) (map[string]string, error) {
 	id := hex.EncodeToString(sum[:])
 	err := readJSON(filepath.Join(config, "contexts", "meta", id, "meta.json"), &meta)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("there is no docker context %q: `docker context ls` lists them", name)
+		return nil, fmt.Errorf("unknown docker context %q: `docker context ls` lists them", name)
 	}
 	if err != nil {
 		return nil, err
 	}
 	host := meta.Endpoints["docker"].Host
 	if host == "" {
-		return nil, fmt.Errorf("the docker context %q names no engine", name)
+		return nil, fmt.Errorf("the docker context %q has no endpoint", name)
 	}
 	variables := map[string]string{"DOCKER_HOST": host}
 	keys := filepath.Join(config, "contexts", "tls", id, "docker")

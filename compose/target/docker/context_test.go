@@ -37,7 +37,7 @@ func TestDockerContext(t *testing.T) {
 			"map[DOCKER_HOST:unix:///home/me/.colima/default/docker.sock]"},
 		{`{"currentContext":"colima"}`, map[string]string{"DOCKER_CONTEXT": "default"}, "map[]"},
 		{`{"currentContext":"colima"}`, map[string]string{"DOCKER_HOST": "unix:///var/run/docker.sock"}, "map[]"},
-		{`{"currentContext":"gone"}`, nil, `there is no docker context "gone"`},
+		{`{"currentContext":"gone"}`, nil, `unknown docker context "gone"`},
 		{`{"currentContext`, nil, "config.json: unexpected end"},
 	} {
 		os.Remove(filepath.Join(config, "config.json"))

@@ -49,7 +49,7 @@ type Target struct {
 // New makes the target of an image, the part of spec after "docker:".
 func New(spec, image string, env target.Env) (*Target, error) {
 	if image == "" || strings.ContainsAny(image, " \t") {
-		return nil, fmt.Errorf("%s: the name of an image expected, like docker:redis:7.4, or docker:%s", spec,
+		return nil, fmt.Errorf("%s: expected an image name, such as docker:redis:7.4 or docker:%s", spec,
 			packedName)
 	}
 	env.PullTimeout = cmp.Or(env.PullTimeout, target.DefaultPullTimeout)
@@ -119,7 +119,7 @@ func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cl
 		}
 	}
 	if topology.BusElsewhere {
-		reason := "containers publish the bus port that is 10000 above the other"
+		reason := "containers only publish the default bus port, the client port plus 10000"
 		return nil, errors.Join(&target.Unavailable{Reason: reason}, removeDir(topology.Dir))
 	}
 	c, err := t.startContainers(ctx, h, topology)
@@ -285,8 +285,9 @@ func (c *Cluster) startHolder(ctx context.Context) error {
 	err := c.holder.create(ctx)
 	if c.host == nil && errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf(
-			"%w\n(a container that runs and cannot be reached: if the harness is in a container too, it needs the "+
-				"network of the host)", err)
+			"%w\n"+
+				"(the container is running but unreachable; if clusterspec runs in a container too, use --network "+
+				"host)", err)
 	}
 	return err
 }

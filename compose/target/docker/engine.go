@@ -78,7 +78,7 @@ func noEngine(err error) error {
 func (e *engine) check(ctx context.Context) error {
 	// If DOCKER_HOST does not answer, testcontainers tries other engines, which is not what the user asked for.
 	if wanted := os.Getenv("DOCKER_HOST"); wanted != "" && wanted != e.client.DaemonHost() {
-		return noEngine(fmt.Errorf("nobody at %s, which DOCKER_HOST or the docker context names", wanted))
+		return noEngine(fmt.Errorf("cannot connect to %s, set by DOCKER_HOST or the docker context", wanted))
 	}
 	if _, err := e.client.Ping(ctx, client.PingOptions{}); err != nil {
 		return noEngine(err)
@@ -90,8 +90,8 @@ func (e *engine) check(ctx context.Context) error {
 	host := address.Hostname()
 	if ip, err := netip.ParseAddr(host); host != "" && host != "localhost" && (err != nil || !ip.IsLoopback()) {
 		return &target.Unavailable{Reason: fmt.Sprintf(
-			"the Docker engine runs on %s and publishes ports there: nodes that announce 127.0.0.1 "+
-				"cannot be reached from here; run the harness where the engine runs", host)}
+			"the Docker engine runs on %s and publishes ports there: nodes that announce 127.0.0.1 cannot be reached "+
+				"from here; run clusterspec on that machine", host)}
 	}
 	return nil
 }
@@ -99,8 +99,7 @@ func (e *engine) check(ctx context.Context) error {
 func (e *engine) close() error { return e.client.Close() }
 
 var errStuck = fmt.Errorf(
-	"the Docker engine did not do within %v what takes a moment, and is asked for nothing more: restart it "+
-		"(systemctl restart docker), and run again", requestLimit)
+	"the Docker engine did not respond within %v: restart it (systemctl restart docker) and run again", requestLimit)
 
 // request runs a container operation. An engine can deadlock while it still answers pings; after the first request that
 // hangs, all further ones fail at once.
@@ -167,7 +166,7 @@ func (e *engine) imageOrPull(ctx context.Context, name string, limit time.Durati
 	}
 	i, err := e.inspect(ctx, name)
 	if i == nil && err == nil {
-		err = fmt.Errorf("image %s was pulled and is not there", name)
+		err = fmt.Errorf("image %s is missing after pulling it", name)
 	}
 	return i, err
 }

@@ -158,7 +158,7 @@ func (n *Node) FillDisk(ctx context.Context) error {
 	err := n.putFile(ctx, target.FillerFile, target.Filler())
 	switch {
 	case err == nil:
-		return fmt.Errorf("the disk of node %s took more than its size", n.name)
+		return fmt.Errorf("the disk of node %s accepted more data than its size", n.name)
 	case strings.Contains(err.Error(), "no space left on device"):
 		return nil // what fitted stays
 	}
@@ -203,7 +203,7 @@ func (n *Node) WriteFile(name string, content []byte) error {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if !n.isDown() && name != target.UsersFile {
-		return fmt.Errorf("node %s is running: it would write over its %s", n.name, name)
+		return fmt.Errorf("node %s is running and would overwrite its %s", n.name, name)
 	}
 	return n.putFile(context.Background(), name, content)
 }

@@ -53,15 +53,15 @@ func (t *Target) tryHost(ctx context.Context) (*host, error) {
 	}
 	if err != nil {
 		h.apart = &target.Unavailable{Reason: fmt.Sprintf(
-			"containers in the host's network do not reach this machine, or it does not reach them, "+
-				"which nodes need that meet a puppet or a proxy: %v", err)}
+			"simulated nodes and proxies need connections in both directions between this machine and containers in "+
+				"the host's network: %v", err)}
 	}
 	h.answerLimit = 0
 	t.host = h
 	return h, nil
 }
 
-var errSilent = fmt.Errorf("one that runs did not answer on 127.0.0.1 within %v", hostLimit)
+var errSilent = fmt.Errorf("a running container did not answer on 127.0.0.1 within %v", hostLimit)
 
 // awaitPong waits until a running node answers.
 func (c *Cluster) awaitPong(ctx context.Context, addr string, alive func() error) error {
@@ -102,12 +102,12 @@ func (n *Node) reachesUs(ctx context.Context) error {
 		return err
 	}
 	if reply.IsError() {
-		return fmt.Errorf("CLUSTER MEET was answered by %s", reply)
+		return fmt.Errorf("CLUSTER MEET returned %s", reply)
 	}
 	listener.(*net.TCPListener).SetDeadline(time.Now().Add(visitLimit))
 	probeHost, err := listener.Accept()
 	if err != nil {
-		return fmt.Errorf("a node that was told to meet %s did not come: %w", at, err)
+		return fmt.Errorf("a node did not connect to %s after CLUSTER MEET: %w", at, err)
 	}
 	return probeHost.Close()
 }

@@ -298,7 +298,7 @@ func (n *Node) watch() {
 		case result := <-wait.Result:
 			n.how = fmt.Sprintf("exit code %d", result.StatusCode)
 		case err := <-wait.Error:
-			n.how = fmt.Sprintf("lost sight of it: %v", err)
+			n.how = fmt.Sprintf("cannot read its state: %v", err)
 		}
 		close(ended)
 	}()

@@ -85,7 +85,7 @@ func (e *engine) createContainer(ctx context.Context) (*image, error) {
 	}
 	i, err := e.inspect(ctx, name)
 	if i == nil && err == nil {
-		err = fmt.Errorf("image %s was built and is not there", name)
+		err = fmt.Errorf("image %s is missing after building it", name)
 	}
 	return i, err
 }

@@ -45,7 +45,7 @@ func With(spec, settings string) (*Target, error) {
 		t.settings[name] = value
 	}
 	if len(t.settings) == 0 {
-		return nil, fmt.Errorf("target %q: no settings are named", spec)
+		return nil, fmt.Errorf("target %q: expected OPTION=VALUE after the colon", spec)
 	}
 	return t, nil
 }
@@ -283,7 +283,7 @@ func (n *Node) ReadFile(name string) ([]byte, error) {
 // WriteFile implements target.FileEditor.
 func (n *Node) WriteFile(name string, content []byte) error {
 	if !n.down.Load() && name != target.UsersFile {
-		return fmt.Errorf("node %s is running: it would write over its %s", n.name, name)
+		return fmt.Errorf("node %s is running and would overwrite its %s", n.name, name)
 	}
 	return os.WriteFile(filepath.Join(n.inner.Dir(), name), content, 0o644)
 }

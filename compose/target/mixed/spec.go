@@ -19,19 +19,19 @@ const fewest = 2
 
 // unmixable are the kinds that cannot be mixed with others, and why.
 var unmixable = []struct{ prefix, why string }{
-	{"addr:", "a cluster that already runs takes no other nodes in"},
-	{Prefix, "write all kinds in one list"},
+	{"addr:", "nodes cannot be added to a running cluster"},
+	{Prefix, "list all targets in a single mix:"},
 }
 
 // Split splits the list after "mix:". It checks the list, not the specs in it.
 func Split(list string) ([]string, error) {
 	specs := split(list)
 	if len(specs) < fewest {
-		return nil, fmt.Errorf("at least two kinds expected, like %sreference+redis-server", Prefix)
+		return nil, fmt.Errorf("expected at least two targets, such as %sreference+redis-server", Prefix)
 	}
 	for _, spec := range specs {
 		if spec == "" {
-			return nil, errors.New("between two + a kind is missing (a + that is part of a command is doubled: ++)")
+			return nil, errors.New("a target is missing next to a + (write a literal + as ++)")
 		}
 		for _, o := range unmixable {
 			if strings.HasPrefix(spec, o.prefix) {

@@ -23,13 +23,13 @@ func TestSplit(t *testing.T) {
 
 func TestSplitRefuses(t *testing.T) {
 	for list, want := range map[string]string{
-		"":                              "at least two kinds",
-		"reference":                     "at least two kinds",
-		"reference++redis-server":       "at least two kinds",
-		"reference+":                    "a kind is missing",
-		"+reference":                    "a kind is missing",
-		"addr:127.0.0.1:7000+reference": "cannot be part of a mix: a cluster that already runs",
-		"reference+mix:reference":       "cannot be part of a mix: write all kinds in one list",
+		"":                              "at least two targets",
+		"reference":                     "at least two targets",
+		"reference++redis-server":       "at least two targets",
+		"reference+":                    "a target is missing",
+		"+reference":                    "a target is missing",
+		"addr:127.0.0.1:7000+reference": "cannot be part of a mix: nodes cannot be added to a running cluster",
+		"reference+mix:reference":       "cannot be part of a mix: list all targets in a single mix",
 	} {
 		if got, err := Split(list); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %q, %v; want %q", list, got, err, want)

@@ -43,7 +43,7 @@ func parseCommand(line string) (*command, error) {
 		return nil, err
 	}
 	if len(words) == 0 {
-		return nil, errors.New("no program is named")
+		return nil, errors.New("the program name is missing")
 	}
 	c := &command{words: words, uses: make(map[string]bool)}
 	for i := range words[1:] {
@@ -55,7 +55,7 @@ func parseCommand(line string) (*command, error) {
 				return nil, fmt.Errorf("unknown placeholder %s (known: %s)", name, strings.Join(known, " "))
 			}
 			if name == "{options}" && word != name {
-				return nil, fmt.Errorf("{options} must be a word of its own, not part of %q", word)
+				return nil, fmt.Errorf("{options} must be a separate argument, not part of %q", word)
 			}
 			c.uses[name] = true
 		}
@@ -118,8 +118,8 @@ func (c *command) advice() string {
 	if !c.plain || isRedis(c.words[0]) {
 		return ""
 	}
-	return "\nThese are redis-server's options. A program that takes others is told the port and the rest by " +
-		"placeholders: " +
+	return "\n" +
+		"These are redis-server's options. If your program takes other options, use placeholders: " +
 		"'exec:" + c.words[0] + " --port {port} --dir {dir} --node-timeout {timeout}'"
 }
 
@@ -161,8 +161,8 @@ func (c *command) securable() error {
 	if c.takesOptions() || c.uses["{cert}"] {
 		return nil
 	}
-	return &target.Unavailable{Reason: "the program is not told of any certificate: use {options} or {conf}, or " +
-		"{cert} {key} {cacert} in its command line"}
+	return &target.Unavailable{Reason: "cannot pass certificates to the program: use {options} or {conf}, or {cert} " +
+		"{key} {cacert} in its command line"}
 }
 
 // isGiven reports whether the program is given the topology.

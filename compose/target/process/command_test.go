@@ -10,10 +10,10 @@ import (
 
 func TestParseCommandRefuses(t *testing.T) {
 	for line, want := range map[string]string{
-		"":                         "no program",
-		"   ":                      "no program",
+		"":                         "program name is missing",
+		"   ":                      "program name is missing",
 		"server --port {prot}":     "unknown placeholder {prot} (known: {port}",
-		"server --all={options}":   "word of its own",
+		"server --all={options}":   "separate argument",
 		"server 'never closed":     "not closed",
 		`server "never closed\"`:   "not closed",
 		"server {port} {nodename}": "unknown placeholder {nodename}",

@@ -125,7 +125,7 @@ func (n *Node) Pause(ctx context.Context) error {
 	for !n.running.Paused() {
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for node %s to stand still: %w", n.name, context.Cause(ctx))
+			return fmt.Errorf("waiting for node %s to pause: %w", n.name, context.Cause(ctx))
 		case <-time.After(pollInterval):
 		}
 	}
@@ -177,7 +177,7 @@ func (n *Node) WriteFile(name string, content []byte) error {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.isRunning() && name != target.UsersFile {
-		return fmt.Errorf("node %s is running: it would write over its %s", n.name, name)
+		return fmt.Errorf("node %s is running and would overwrite its %s", n.name, name)
 	}
 	file := filepath.Join(n.dir, name)
 	if err := n.cluster.host.Remove(file); err != nil {
@@ -342,8 +342,8 @@ func (n *Node) awaitReady(ctx context.Context) error {
 			return target.Unanswered(err)
 		}
 		if reply.IsError() && name != target.NodeTimeoutOption { // else its own timeout applies
-			return &target.Unavailable{Reason: fmt.Sprintf("CONFIG SET %s %s was answered by %s; "+
-				"a command line with {options} or {conf} can carry the setting", name, n.late[name], reply.Brief())}
+			return &target.Unavailable{Reason: fmt.Sprintf("CONFIG SET %s %s returned %s; use {options} or {conf} to "+
+				"pass the setting on the command line", name, n.late[name], reply.Brief())}
 		}
 	}
 	return nil
@@ -391,7 +391,7 @@ func (n *Node) awaitEnd(ctx context.Context) error {
 	}
 	for deadline := time.Now().Add(releaseLimit); !n.port.Free(); time.Sleep(pollInterval) {
 		if time.Now().After(deadline) {
-			return fmt.Errorf("node %s has ended and %s is still in use: a server must not leave its process group",
+			return fmt.Errorf("node %s has ended, but %s is still in use: a server must not leave its process group",
 				n.name, n.port.Addr())
 		}
 	}

@@ -103,8 +103,8 @@ func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cl
 		}
 	}
 	if topology.BusElsewhere && !t.command.choosesBus() {
-		return nil, &target.Unavailable{Reason: "the program is not told of a port for the bus: use {busport}, " +
-			"{options} or {conf} in its command line"}
+		return nil, &target.Unavailable{Reason: "cannot pass a bus port to the program: use {busport}, {options} or " +
+			"{conf} in its command line"}
 	}
 	options := standardOptions(ctx, program)
 	t.asking.Do(func() { t.needsDebug = t.forbidsDebug(ctx, program, options) })

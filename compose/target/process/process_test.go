@@ -115,7 +115,7 @@ func TestStartFailures(t *testing.T) {
 		"ends at once": {"sh -c 'echo bad option {port}; exit 3'",
 			[]string{"node A", "exit status 3", "bad option"}},
 		"other options": {"sha256sum",
-			[]string{"A program that takes others is told the port", "unrecognized option"}},
+			[]string{"If your program takes other options, use placeholders", "unrecognized option"}},
 		"asks a password": {"redis-server {options} --requirepass secret", []string{"asks for a password"}},
 		"never answers": {"sh -c 'echo sleeping at {port}; sleep 60'",
 			[]string{"no PONG from 127.0.0.1:", "sleeping at"}},

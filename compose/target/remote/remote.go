@@ -70,22 +70,21 @@ func (t *Target) Describe(ctx context.Context) (target.Description, error) {
 func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cluster, error) {
 	ctx = access.With(ctx, t.way)
 	if topology.MeetsNeighbours() {
-		return nil, &target.Unavailable{Reason: "nodes that already run cannot be told what to announce, and may be " +
-			"on another network, " +
-			"from where they do not reach what the suite plays or starts beside the cluster"}
+		return nil, &target.Unavailable{Reason: "the nodes of a running cluster cannot be made to announce other " +
+			"ports, and may not be able to reach the suite's proxies and simulated nodes"}
 	}
 	if topology.OwnDisks {
-		return nil, &target.Unavailable{Reason: "nodes that already run keep their files where they are"}
+		return nil, &target.Unavailable{Reason: "the files of a running cluster cannot be moved"}
 	}
 	if topology.BusElsewhere {
-		return nil, &target.Unavailable{Reason: "nodes that already run have the bus ports they have"}
+		return nil, &target.Unavailable{Reason: "the bus ports of a running cluster cannot be changed"}
 	}
 	lines, err := t.discover(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(lines) < topology.Nodes {
-		return nil, &target.Unavailable{Reason: fmt.Sprintf("the cluster at %s has %d nodes, %d are needed", t.spec,
+		return nil, &target.Unavailable{Reason: fmt.Sprintf("the cluster at %s has %d nodes, but %d are needed", t.spec,
 			len(lines), topology.Nodes)}
 	}
 	c := &Cluster{dir: topology.Dir}
@@ -107,7 +106,7 @@ func (t *Target) discover(ctx context.Context) ([]wire.NodeLine, error) {
 			err = target.Refusal(seed, reply)
 		}
 		if err == nil && reply.IsError() {
-			err = fmt.Errorf("%s answers CLUSTER NODES by %s", seed, reply)
+			err = fmt.Errorf("CLUSTER NODES on %s returned %s", seed, reply)
 		}
 		if err != nil {
 			errs = errors.Join(errs, err)
@@ -176,8 +175,8 @@ func checkReachable(ctx context.Context, line wire.NodeLine) error {
 		return nil
 	}
 	return &target.Unavailable{Reason: fmt.Sprintf("node %.8s announces %s, which cannot be reached from here: %v; "+
-		"clients are redirected there, so set cluster-announce-ip (or -hostname) and its port to what is good for "+
-		"both sides", line.ID, line.Addr, err)}
+		"clients are redirected there, so set cluster-announce-ip (or -hostname) and its port to an address that "+
+		"both clients and nodes can reach", line.ID, line.Addr, err)}
 }
 
 // inOrder sorts the nodes as the package comment says.
