@@ -18,7 +18,7 @@ func Badge() *cobra.Command {
 	var file, name, out string
 	cmd := &cobra.Command{
 		Use:   "badge",
-		Short: "Write badges of the last run as SVG: one over all, one for each area",
+		Short: "Write SVG badges for the last run: one overall and one for each area",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			report, err := readReport(file)
@@ -37,15 +37,15 @@ func Badge() *cobra.Command {
 			return &steps.UsageError{Reason: fmt.Sprintf("%s has no target %q", file, name)}
 		},
 	}
-	cmd.Flags().StringVar(&file, "report", lastReport, "the report.json, or its folder")
-	cmd.Flags().StringVar(&name, "target", "", "the target (default: the first one in the report)")
+	cmd.Flags().StringVar(&file, "report", lastReport, "report.json or its folder")
+	cmd.Flags().StringVar(&name, "target", "", "target to make badges for (default: the first in the report)")
 	cmd.Flags().StringVar(&out, "out", filepath.Join("reports", "out", "badges"), "folder for overall.svg and AREA.svg")
 	return cmd
 }
 
 func writeBadges(cmd *cobra.Command, dir string, badges []reports.Badge) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("making the folder of the badges: %w", err)
+		return fmt.Errorf("creating the badge folder: %w", err)
 	}
 	for _, b := range badges {
 		var svg bytes.Buffer

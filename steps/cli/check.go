@@ -32,7 +32,7 @@ type checkFlags struct {
 	watch, json, metrics bool
 	simulate             check.Simulate
 
-	way     access.Access
+	login   access.Access
 	addrs   []string
 	options check.Options
 }
@@ -42,13 +42,16 @@ func Check(simulate check.Simulate) *cobra.Command {
 	f := checkFlags{simulate: simulate}
 	cmd := &cobra.Command{
 		Use:   "check HOST:PORT|URL",
-		Short: "Say whether a running cluster is healthy, and what to do if not",
-		Long: "Say whether a running cluster is healthy, and what to do if not. It only reads, asks all nodes at the " +
-			"same time, and takes any cluster of Redis 6.2 or later,\n" +
-			"Valkey, the reference, and managed services. One node is named; it knows the others.\n\n" +
-			"problem  something does not work now\nrisk     it works, and will not when something happens that does " +
-			"happen\nadvice   it could be better\n\n" +
-			"Exit codes: 0 healthy, there may be advice; 1 a problem or a risk; 3 no node can be asked; 4 usage.",
+		Short: "Check whether a running cluster is healthy, and suggest fixes",
+		Long: "Check whether a running cluster is healthy, and suggest fixes. The check is read-only.\n\n" +
+			"Give one node; the others are discovered. Works with Redis 6.2 and later, Valkey, the reference and " +
+			"managed services.\n\n" +
+			"Severities:\n" +
+			"  problem  something does not work now\n" +
+			"  risk     works now, but would not survive a common failure\n" +
+			"  advice   a possible improvement\n\n" +
+			"Exit codes: 0 healthy, possibly with advice; 1 problem or risk; 3 no node reachable; 4 wrong command " +
+			"line.",
 		Example: "  clusterspec check 127.0.0.1:7100\n  clusterspec check rediss://ann:@cache.example.org:6379 " +
 			"--askpass\n" +
 			"  clusterspec check 10.0.0.5:6379 --zone a=10.0.0.5,10.0.0.6 --zone b=10.0.1.5 --lose zone:a",
@@ -57,32 +60,32 @@ func Check(simulate check.Simulate) *cobra.Command {
 			if err := f.read(args[0]); err != nil {
 				return &steps.UsageError{Reason: err.Error()}
 			}
-			ctx, stop := ending.Context(access.With(cmd.Context(), f.way))
+			ctx, stop := ending.Context(access.With(cmd.Context(), f.login))
 			defer stop()
 			switch {
 			case f.listen != "":
 				return f.serve(ctx, cmd)
 			case f.watch:
-				return f.look(ctx, cmd)
+				return f.watchCluster(ctx, cmd)
 			}
 			return f.once(ctx, cmd)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.zones, "zone", nil,
-		"which hosts are in a zone: NAME=HOST,HOST or NAME=HOST:PORT; may be repeated")
+		"assign hosts to a zone: NAME=HOST,HOST or NAME=HOST:PORT; may be repeated")
 	flags.StringVar(&f.lose, "lose", "",
-		"predict the loss of host:ADDRESS, zone:NAME or node:HOST:PORT: what stops serving, and for how long")
-	flags.StringSliceVar(&f.accept, "accept", nil, "ids of known findings to leave out")
-	flags.DurationVar(&f.limit, "timeout", 2*time.Second, "time limit for the answers of each node")
+		"predict the outage after losing host:ADDRESS, zone:NAME or node:HOST:PORT")
+	flags.StringSliceVar(&f.accept, "accept", nil, "ids of findings to ignore")
+	flags.DurationVar(&f.limit, "timeout", 2*time.Second, "timeout for each node")
 	flags.BoolVar(&f.watch, "watch", false, "repeat the check until Ctrl-C")
-	flags.DurationVar(&f.every, "every", 2*time.Second, "time between two checks with --watch")
+	flags.DurationVar(&f.every, "every", 2*time.Second, "interval between checks with --watch")
 	flags.BoolVar(&f.json, "json", false, "print JSON")
 	flags.BoolVar(&f.metrics, "prometheus", false,
-		"print metrics in the text format of Prometheus, for a textfile collector")
+		"print Prometheus metrics, for a textfile collector")
 	flags.StringVar(&f.listen, "listen", "",
-		"serve these metrics at http://HOST:PORT/metrics, with a new check for each request")
-	flags.StringVar(&f.html, "html", "", "also write the result as a page to this file")
+		"serve Prometheus metrics at http://HOST:PORT/metrics; each scrape runs a check")
+	flags.StringVar(&f.html, "html", "", "also write the result to this HTML file")
 	f.connect.Add(flags)
 	return cmd
 }
@@ -90,28 +93,28 @@ func Check(simulate check.Simulate) *cobra.Command {
 // read parses the command line.
 func (f *checkFlags) read(where string) (err error) {
 	if f.json && f.metrics || f.listen != "" && f.watch {
-		return errors.New("choose one of --json and --prometheus, and one of --watch and --listen")
+		return errors.New("cannot combine --json with --prometheus, or --watch with --listen")
 	}
 	if f.limit <= 0 || f.every <= 0 {
-		return errors.New("--timeout and --every must be above 0")
+		return errors.New("--timeout and --every must be greater than 0")
 	}
-	if f.way, err = f.connect.Access(); err != nil {
+	if f.login, err = f.connect.Access(); err != nil {
 		return err
 	}
-	if f.addrs, f.way, err = access.Parse(strings.TrimPrefix(where, "addr:"), f.way); err != nil {
+	if f.addrs, f.login, err = access.Parse(strings.TrimPrefix(where, "addr:"), f.login); err != nil {
 		return err
 	}
-	f.options = check.Options{Zones: map[string]string{}, Accept: f.accept, CLI: reports.CommandLine(f.way.Flags())}
+	f.options = check.Options{Zones: map[string]string{}, Accept: f.accept, CLI: reports.CommandLine(f.login.Flags())}
 	for _, id := range f.accept {
 		if !slices.Contains(check.Rules(), id) {
-			return fmt.Errorf("--accept %s: there is no such finding%s; docs/check.md has them all", id,
-				meant(near.Word(id, check.Rules())))
+			return fmt.Errorf("--accept %s: unknown finding (docs/check.md lists them)%s", id,
+				didYouMean(near.Word(id, check.Rules())))
 		}
 	}
 	for _, zone := range f.zones {
 		name, hosts, found := strings.Cut(zone, "=")
 		if !found || name == "" || hosts == "" {
-			return fmt.Errorf("--zone %s: say NAME=HOST,HOST", zone)
+			return fmt.Errorf("--zone %s: expected NAME=HOST,HOST", zone)
 		}
 		for _, host := range strings.Split(hosts, ",") {
 			f.options.Zones[strings.TrimSpace(host)] = name
@@ -120,11 +123,11 @@ func (f *checkFlags) read(where string) (err error) {
 	return nil
 }
 
-func meant(word string) string {
+func didYouMean(word string) string {
 	if word == "" {
 		return ""
 	}
-	return ", did you mean " + word + "?"
+	return "; did you mean " + word + "?"
 }
 
 // check examines the cluster once.
@@ -177,9 +180,8 @@ func (f *checkFlags) writePage(r *check.Report) error {
 	return os.WriteFile(f.html, page.Bytes(), 0o644)
 }
 
-// look examines the cluster again and again, and redraws in place on a terminal. It continues if the cluster does not
-// answer.
-func (f *checkFlags) look(ctx context.Context, cmd *cobra.Command) error {
+// watchCluster repeats the check, and redraws in place on a terminal. It continues if the cluster does not answer.
+func (f *checkFlags) watchCluster(ctx context.Context, cmd *cobra.Command) error {
 	const clear = "\x1b[H\x1b[2J"
 	terminal := reports.ColorWanted(os.Stdout, os.Getenv)
 	for {
@@ -188,11 +190,11 @@ func (f *checkFlags) look(ctx context.Context, cmd *cobra.Command) error {
 		}
 		err := f.once(ctx, cmd)
 		var usage *steps.UsageError
-		var judged *reports.ExitError
+		var unhealthy *reports.ExitError
 		switch {
 		case errors.As(err, &usage):
 			return err
-		case err != nil && !errors.As(err, &judged) && ctx.Err() == nil:
+		case err != nil && !errors.As(err, &unhealthy) && ctx.Err() == nil:
 			fmt.Fprintf(cmd.OutOrStdout(), "%s  %v\n", time.Now().Format(time.TimeOnly), err)
 		}
 		select {
@@ -211,7 +213,7 @@ func (f *checkFlags) serve(ctx context.Context, cmd *cobra.Command) error {
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, request *http.Request) {
-		r, err := f.check(access.With(request.Context(), f.way))
+		r, err := f.check(access.With(request.Context(), f.login))
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return

@@ -44,33 +44,31 @@ func Defects(version string, known []defects.Defect) *cobra.Command {
 	f := defectFlags{suite: version}
 	cmd := &cobra.Command{
 		Use:   "defects [NAME...]",
-		Short: "Test the suite: which scenarios notice the deliberate errors of the reference",
-		Long: "Test the suite: start the reference with one deliberate error after the other, and say which " +
-			"scenarios notice.\n\n" +
-			"A scenario counts if it fails with the defect, twice unless it caught it before, and holds without it " +
-			"and on a real server. A defect meets the\n" +
-			"scenarios that caught it before, then those of its area, then all others, and no more once it is " +
-			"caught; --all has every defect meet every scenario.\n\n" +
-			"Exit codes: 0 all are caught, 1 some are not, 2 interrupted, 3 the harness broke, 4 usage.",
+		Short: "Test the suite: show which scenarios catch the deliberate errors of the reference",
+		Long: "Test the suite: start the reference with one deliberate error (a defect) at a time, and run scenarios " +
+			"until one catches it. Scenarios that caught it before run first, then those of its area, then all " +
+			"others.\n\n" +
+			"A scenario catches a defect if it fails with it, but passes without it and on a real server. It has to " +
+			"fail twice, unless it caught the defect in an earlier run.\n\n" +
+			"Exit codes: 0 all caught; 1 some not caught; 2 interrupted; 3 harness error; 4 wrong command line.",
 		Example: "  clusterspec defects\n  clusterspec defects vote-twice-in-epoch --id bus/votes\n  clusterspec " +
 			"defects --oracle reports/out/report.json",
 		RunE: func(cmd *cobra.Command, names []string) error { return f.run(cmd, known, names) },
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.all, "all", false,
-		"have every defect meet every scenario, and list those that catch nothing (takes the time of as many whole "+
-			"runs as there are defects)")
+		"run every scenario on every defect, and list those that catch nothing; takes one full run per defect")
 	flags.IntVar(&f.together, "together", 0,
-		"list the scenarios that notice nothing, quickly: they meet nodes with so many defects at once; those that "+
-			"caught something in the earlier table (--known) are left out")
+		"quickly list scenarios that catch nothing, by enabling this many defects at once; skips those that caught "+
+			"one in --known")
 	flags.StringSliceVar(&f.ids, "id", nil,
-		"scenarios with this id, or whose ids begin with it up to a slash, and no others; may be repeated")
+		"select scenarios by id or id prefix; may be repeated")
 	flags.StringVar(&f.known, "known", "reports/published/defects.json",
-		"an earlier table: what caught a defect then is tried first")
+		"earlier results; scenarios that caught a defect there run first")
 	flags.StringVar(&f.oracle, "oracle", "",
-		"report.json of a run on the reference and a real server; without one both are run, redis-server if it is on "+
-			"PATH")
-	flags.IntVar(&f.parallel, "parallel", 12, "defects at the same time; with --together: scenarios")
+		"report.json of a run without defects on the reference and a real server (default: run the scenarios on the "+
+			"reference, and on redis-server if it is on PATH)")
+	flags.IntVar(&f.parallel, "parallel", 12, "number of defects to test in parallel; with --together, of scenarios")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", int(steps.DefaultNodeTimeout/time.Millisecond),
 		"cluster-node-timeout in milliseconds")
 	flags.StringVar(&f.out, "out", "reports/out", "folder for defects.json and defects.md")
@@ -80,7 +78,7 @@ func Defects(version string, known []defects.Defect) *cobra.Command {
 
 func (f *defectFlags) run(cmd *cobra.Command, known []defects.Defect, names []string) error {
 	if f.mutants.wanted {
-		return f.huntMutants(cmd, names)
+		return f.testMutants(cmd, names)
 	}
 	chosen, err := chooseDefects(known, names)
 	if err != nil {
@@ -103,7 +101,7 @@ func (f *defectFlags) run(cmd *cobra.Command, known []defects.Defect, names []st
 	if options.Oracle, err = f.findOracle(); err != nil {
 		return err
 	}
-	options.Progress = tellRows(cmd.OutOrStdout(), len(chosen))
+	options.Progress = printRows(cmd.OutOrStdout(), len(chosen))
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
 	table, err := defects.Run(ctx, options)
@@ -111,32 +109,32 @@ func (f *defectFlags) run(cmd *cobra.Command, known []defects.Defect, names []st
 		return err
 	}
 	if ctx.Err() != nil {
-		return f.deliverPart(cmd, table, len(chosen))
+		return f.writePartial(cmd, table, len(chosen))
 	}
-	return f.deliver(cmd, table)
+	return f.writeResults(cmd, table)
 }
 
-// deliverPart writes the results of an interrupted run.
-func (f *defectFlags) deliverPart(cmd *cobra.Command, table *reports.DefectTable, all int) error {
-	fmt.Fprintf(cmd.OutOrStdout(), "\ninterrupted: %d of %d defects were hunted\n", len(table.Defects), all)
+// writePartial writes the results of an interrupted run.
+func (f *defectFlags) writePartial(cmd *cobra.Command, table *reports.DefectTable, all int) error {
+	fmt.Fprintf(cmd.OutOrStdout(), "\ninterrupted: %d of %d defects were tested\n", len(table.Defects), all)
 	if len(table.Defects) > 0 {
-		err := f.deliver(cmd, table)
-		if _, told := err.(*reports.ExitError); err != nil && !told {
+		err := f.writeResults(cmd, table)
+		if _, printed := err.(*reports.ExitError); err != nil && !printed {
 			return err
 		}
 	}
 	return &reports.ExitError{Code: reports.ExitInconclusive}
 }
 
-// tellRows prints a line for each finished row.
-func tellRows(out io.Writer, all int) func(reports.DefectRow) {
+// printRows prints a line for each finished row.
+func printRows(out io.Writer, all int) func(reports.DefectRow) {
 	var mutex sync.Mutex
 	done := 0
 	return func(row reports.DefectRow) {
 		mutex.Lock()
 		defer mutex.Unlock()
 		done++
-		fmt.Fprintf(out, "%3d/%d  %-30s %s\n", done, all, row.Name, cmp.Or(strings.Join(row.CaughtBy, " "), "NOBODY"))
+		fmt.Fprintf(out, "%3d/%d  %-30s %s\n", done, all, row.Name, cmp.Or(strings.Join(row.CaughtBy, " "), "UNCAUGHT"))
 	}
 }
 
@@ -151,7 +149,7 @@ func (f *defectFlags) findSilent(cmd *cobra.Command, options defects.Options) er
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\n%d scenarios notice nothing\n", len(silent))
+	fmt.Fprintf(out, "\n%d scenarios catch nothing\n", len(silent))
 	for _, id := range silent {
 		fmt.Fprintln(out, id)
 	}
@@ -180,7 +178,7 @@ func chooseDefects(known []defects.Defect, names []string) ([]defects.Defect, er
 			}
 		}
 		if !found {
-			return nil, &steps.UsageError{Reason: fmt.Sprintf("no defect has the name %q; docs/defects.md lists them",
+			return nil, &steps.UsageError{Reason: fmt.Sprintf("unknown defect %q; docs/defects.md lists them",
 				name)}
 		}
 	}
@@ -194,7 +192,7 @@ func readEarlier(path string, asked bool) (*reports.DefectTable, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading what caught the defects before: %w", err)
+		return nil, fmt.Errorf("reading the earlier results: %w", err)
 	}
 	defer in.Close()
 	return reports.ReadDefectsJSON(in)
@@ -214,7 +212,7 @@ func (f *defectFlags) findOracle() (*defects.Oracle, error) {
 	}
 	in, err := os.Open(f.oracle)
 	if err != nil {
-		return nil, fmt.Errorf("reading the report of servers without a defect: %w", err)
+		return nil, fmt.Errorf("reading the report of --oracle: %w", err)
 	}
 	defer in.Close()
 	report, err := reports.ReadJSON(in)
@@ -224,13 +222,13 @@ func (f *defectFlags) findOracle() (*defects.Oracle, error) {
 	return defects.Reported(report)
 }
 
-// deliver writes the table and lists the defects that no scenario noticed.
-func (f *defectFlags) deliver(cmd *cobra.Command, table *reports.DefectTable) error {
+// writeResults writes the table and lists the defects that no scenario noticed.
+func (f *defectFlags) writeResults(cmd *cobra.Command, table *reports.DefectTable) error {
 	if err := reports.WriteDefectTable(f.out, table); err != nil {
 		return err
 	}
 	out, uncaught := cmd.OutOrStdout(), table.Uncaught()
-	fmt.Fprintf(out, "\n%d of %d defects are caught by scenarios that %s passes (%s); %s has the table\n",
+	fmt.Fprintf(out, "\n%d of %d defects are caught by scenarios that %s passes (%s); results are in %s\n",
 		len(table.Defects)-len(uncaught), len(table.Defects),
 		table.Believes(), table.Finished.Sub(table.Started).Round(time.Second), f.out)
 	if table.All {
@@ -238,7 +236,7 @@ func (f *defectFlags) deliver(cmd *cobra.Command, table *reports.DefectTable) er
 	}
 	for i := range table.Defects {
 		if row := &table.Defects[i]; !row.Caught() {
-			fmt.Fprintf(out, "NOBODY   %s: %s %s\n", row.Name, row.Does, row.Symptom)
+			fmt.Fprintf(out, "UNCAUGHT %s: %s %s\n", row.Name, row.Does, row.Symptom)
 		}
 	}
 	if len(uncaught) > 0 {

@@ -14,20 +14,24 @@ func Diff() *cobra.Command {
 	var asJSON, asMarkdown bool
 	cmd := &cobra.Command{
 		Use:   "diff EARLIER LATER",
-		Short: "Compare two runs: newly failing, newly passing, changed, added, gone, slower",
-		Long: "Compare two runs by their report.json: newly failing, newly passing, changed, added and gone results, " +
-			"and how the times have changed.\n\n" +
-			"Targets are the same if they have the same name or the same text form; two runs of a single target each " +
-			"are compared whatever it is called.\n\n" +
-			"Exit codes: 0 nothing is newly failing, 1 something is, 2 something is no longer judged, 3 a target of " +
-			"the later run was not judged, 4 usage,\n" +
-			"5 there is nothing to compare. What is gone is no regression: the suite or the selection is another one.",
+		Short: "Compare two runs: new failures, new passes and other changes",
+		Long: "Compare two runs, each given as report.json or its folder. Lists results that newly fail, newly pass, " +
+			"changed, were added or removed, or became slower.\n\n" +
+			"Targets are matched by name or by their --target text. Two runs with one target each are always " +
+			"compared. A removed scenario does not count as a regression.\n\n" +
+			"Exit codes:\n" +
+			"  0  no new failures\n" +
+			"  1  new failures\n" +
+			"  2  a scenario no longer has a verdict\n" +
+			"  3  a target of the later run could not be tested\n" +
+			"  4  wrong command line\n" +
+			"  5  nothing to compare",
 		Example: "  clusterspec diff main/report.json branch/report.json\n  clusterspec diff --markdown main branch " +
 			">> \"$GITHUB_STEP_SUMMARY\"",
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if asJSON && asMarkdown {
-				return &steps.UsageError{Reason: "--json and --markdown are two ways to write the same; choose one"}
+				return &steps.UsageError{Reason: "cannot combine --json with --markdown"}
 			}
 			earlier, err := readReport(args[0])
 			if err != nil {
@@ -51,7 +55,7 @@ func Diff() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "write the changes as JSON")
-	cmd.Flags().BoolVar(&asMarkdown, "markdown", false, "write the changes as Markdown")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the changes as JSON")
+	cmd.Flags().BoolVar(&asMarkdown, "markdown", false, "print the changes as Markdown")
 	return cmd
 }

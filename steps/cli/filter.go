@@ -18,7 +18,7 @@ type filter struct {
 	tags     string
 	ids      []string
 	levels   []string
-	rung    int
+	rung     int
 	upTo     int
 }
 

@@ -14,8 +14,8 @@ import (
 )
 
 // declarationHead is the beginning of a new declaration. The settings that it was made with follow.
-const declarationHead = `# What is known of this server: scenarios that it fails, and features that it does not have.
-# An entry that no longer fits fails the run. Keys: docs/testing-your-server.md in the project of clusterspec.
+const declarationHead = `# Known failures and missing features of this server.
+# A stale entry fails the run. The format is described in clusterspec's docs/testing-your-server.md.
 #
 #   clusterspec run --declaration %s
 `
@@ -25,26 +25,25 @@ func Init(version string) *cobra.Command {
 	f := runFlags{suite: version}
 	cmd := &cobra.Command{
 		Use:   "init --target TARGET",
-		Short: "Write a starting declaration for a server: run it once and note what fails",
-		Long: "Run the scenarios of level must once, without the slow ones unless --whole says so, and write what " +
-			"fails into a new declaration, each with the reason \"TODO: why\".\n" +
-			"From then on `clusterspec run --declaration` fails on what is new, and on what is mended and still " +
-			"stands there.",
+		Short: "Test a server once and record its failures in a new declaration",
+		Long: "Test a server once and record its failures in a new declaration, each with the reason \"TODO: why\". " +
+			"Runs the scenarios of level must, except slow ones; --whole runs all.\n\n" +
+			"Afterwards `clusterspec run` fails on new failures, and on entries that now pass.",
 		Example: "  clusterspec init --target 'exec:./my-server --port {port} --dir {dir}'",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return f.init(cmd) },
 	}
 	flags := cmd.Flags()
-	flags.StringArrayVar(&f.targets, "target", nil, "the server")
+	flags.StringArrayVar(&f.targets, "target", nil, "server to test; see 'clusterspec run --help'")
 	flags.StringVar(&f.form, "form", "", formHelp)
 	flags.StringVar(&f.known.declarationFile, "declaration", "clusterspec.yaml",
-		"the file to write; it must not be there")
-	flags.StringSliceVar(&f.ids, "id", nil, "only scenarios with this id, or below it")
-	flags.BoolVar(&f.whole, "whole", false, "run all levels, and the slow ones")
-	flags.StringVar(&f.out, "out", "reports/out", "folder of the report")
+		"file to write; it must not exist yet")
+	flags.StringSliceVar(&f.ids, "id", nil, "select scenarios by id or id prefix; may be repeated")
+	flags.BoolVar(&f.whole, "whole", false, "run all levels, including slow scenarios")
+	flags.StringVar(&f.out, "out", "reports/out", "folder for the report")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", int(steps.DefaultNodeTimeout/time.Millisecond),
 		"cluster-node-timeout in milliseconds")
-	flags.IntVar(&f.parallel, "parallel", 2, "scenarios at the same time")
+	flags.IntVar(&f.parallel, "parallel", 2, "number of scenarios to run in parallel")
 	return cmd
 }
 
@@ -52,13 +51,13 @@ func Init(version string) *cobra.Command {
 func (f *runFlags) init(cmd *cobra.Command) error {
 	file := f.known.declarationFile
 	if len(f.targets) != 1 {
-		return &steps.UsageError{Reason: "init is about one server: --target"}
+		return &steps.UsageError{Reason: "init needs exactly one --target"}
 	}
 	if _, err := os.Stat(file); err == nil {
 		return &steps.UsageError{Reason: fmt.Sprintf(
-			"%s is there already; `clusterspec run --declaration %s --update-declaration` keeps it", file, file)}
+			"%s already exists; update it with `clusterspec run --declaration %s --update-declaration`", file, file)}
 	}
-	f.repeat, f.seed, f.known.update, f.starts = 1, 1, true, true
+	f.repeat, f.seed, f.known.update, f.isInit = 1, 1, true, true
 	if !f.whole {
 		f.tags, f.levels = "~@slow", []string{string(reports.Must)}
 	}
@@ -81,8 +80,8 @@ func (f *runFlags) settings(cmd *cobra.Command) string {
 		text += "id: [" + strings.Join(f.ids, ", ") + "]\n"
 	}
 	if !f.whole {
-		text += "level: must          # without this line the run looks at the levels should and may as well,\n" +
-			"tags: \"~@slow\"       # and without this one at scenarios that take long\n"
+		text += "level: must          # remove this line to also run the levels should and may\n" +
+			"tags: \"~@slow\"       # remove this line to also run slow scenarios\n"
 	}
 	if cmd.Flags().Changed("node-timeout") {
 		text += fmt.Sprintf("node-timeout: %d\n", f.nodeTimeoutMillis)

@@ -29,13 +29,13 @@ type known struct {
 
 func (k *known) add(flags *pflag.FlagSet) {
 	flags.StringVar(&k.declarationFile, "declaration", "",
-		"file with known deviations and features that are not there (docs/testing-your-server.md)")
+		"file with known failures and missing features (docs/testing-your-server.md)")
 	flags.BoolVar(&k.update, "update-declaration", false,
-		"write new failures into the declaration, and take out what passes")
+		"add new failures to the declaration, and remove entries that pass")
 	flags.StringVar(&k.baselineFile, "baseline", "",
-		"report.json of an earlier run: what failed there as well does not count")
+		"report.json of an earlier run: failures that it also has are accepted")
 	flags.StringVar(&k.failedFile, "rerun-failed", "",
-		"run what did not pass in this report.json, on its targets unless --target names others")
+		"rerun the scenarios that did not pass in this report.json; uses its targets unless --target is given")
 }
 
 // written returns the declaration's file if the run updates it, otherwise "".
@@ -89,7 +89,7 @@ func readReport(name string) (*reports.Report, error) {
 		return nil, &steps.UsageError{Reason: fmt.Sprintf("%v; `clusterspec run` writes it", err)}
 	}
 	defer file.Close()
-	if err := isFinished(name); err != nil {
+	if err := checkFinished(name); err != nil {
 		return nil, err
 	}
 	report, err := reports.ReadJSON(file)
@@ -99,10 +99,10 @@ func readReport(name string) (*reports.Report, error) {
 	return report, nil
 }
 
-// judging applies the declaration to the results in events.
-func (k *known) judging(tell func(reports.Event)) func(reports.Event) {
+// declaring applies the declaration to the results in events.
+func (k *known) declaring(next func(reports.Event)) func(reports.Event) {
 	if k.declaration == nil {
-		return tell
+		return next
 	}
 	var targets sync.Map
 	return func(e reports.Event) {
@@ -116,7 +116,7 @@ func (k *known) judging(tell func(reports.Event)) func(reports.Event) {
 			}
 			e.Result = &own
 		}
-		tell(e)
+		next(e)
 	}
 }
 
@@ -138,13 +138,13 @@ func (k *known) apply(report *reports.Report, suite steps.Options) error {
 	return nil
 }
 
-// keep updates the declaration if requested, and returns what changed.
-func (k *known) keep(report *reports.Report) (string, error) {
+// updateDeclaration updates the declaration if requested, and returns what changed.
+func (k *known) updateDeclaration(report *reports.Report) (string, error) {
 	if !k.update {
 		return "", nil
 	}
-	if why := whyUntried(report); k.head != "" && why != "" {
-		return fmt.Sprintf("%s: not written, since the server was not judged: %s", k.declarationFile, why), nil
+	if why := whyUntested(report); k.head != "" && why != "" {
+		return fmt.Sprintf("%s: not written, because the server could not be tested: %s", k.declarationFile, why), nil
 	}
 	update, err := k.declaration.Update(report)
 	if err != nil || update.Empty() && k.head == "" {
@@ -156,7 +156,7 @@ func (k *known) keep(report *reports.Report) (string, error) {
 	did := []string{"written"}
 	if len(update.Added) > 0 {
 		did = append(did,
-			fmt.Sprintf("%d added (%s), the reasons are yours to write", len(update.Added),
+			fmt.Sprintf("%d added (%s), please fill in the reasons", len(update.Added),
 				strings.Join(update.Added, ", ")))
 	}
 	if len(update.Removed) > 0 {
@@ -165,9 +165,9 @@ func (k *known) keep(report *reports.Report) (string, error) {
 	return k.declarationFile + ": " + strings.Join(did, "; "), nil
 }
 
-// whyUntried says why no scenario ran on one of the named targets, or returns "". A server that has only a few commands
-// is judged by the scenarios for these, however many others wait.
-func whyUntried(report *reports.Report) string {
+// whyUntested says why no scenario ran on one of the named targets, or returns "". A single scenario that ran is
+// enough, so that servers with few commands get a declaration.
+func whyUntested(report *reports.Report) string {
 	for _, t := range report.Unjudged() {
 		if !t.Joined || report.Coverage(t.Name).Judged == 0 {
 			return report.WhyUnjudged(t)

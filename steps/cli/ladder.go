@@ -35,24 +35,25 @@ func Ladder(version string) *cobra.Command {
 	f := ladderFlags{suite: version}
 	cmd := &cobra.Command{
 		Use:   "ladder",
-		Short: "Show how far up the ladder a server is, what to build next, and the first thing that is wrong",
-		Long: "Show how far up the ladder a server is, what to build next, and the first thing that is wrong.\n\n" +
-			"Rungs are judged one after another, up to the first of several nodes on which something is wrong. With " +
-			"--watch that is done again whenever the program changes, first with what was wrong.\n\n" +
-			"Exit codes: 0 the top is reached, 1 something is wrong or missing, 3 the server did not start, 4 usage.",
+		Short: "Show which rung of the ladder a server has reached, what to build next, and its first failure",
+		Long: "Show which rung of the ladder a server has reached, what to build next, and its first failure.\n\n" +
+			"Tests the rungs in order, and stops at the first multi-node rung that fails. With --watch it repeats " +
+			"whenever the program changes, starting with the last failure.\n\n" +
+			"Exit codes: 0 top rung reached; 1 a failure or missing command; 3 the server did not start; 4 failed " +
+			"command line.",
 		Example: "  clusterspec ladder --target 'exec:./my-server --port {port}' --watch\n  clusterspec ladder " +
 			"--target 'exec:./my-server --port {port} --peers {nodes} --slots {slots}'",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.target, "target", "", "the server")
+	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
 	flags.StringVar(&f.form, "form", "", formHelp)
-	flags.IntVar(&f.upTo, "up-to", 0, "the last rung to judge")
+	flags.IntVar(&f.upTo, "up-to", 0, "last rung to test")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0, "cluster-node-timeout in milliseconds")
 	flags.BoolVar(&f.destructive, "destructive", false,
-		"allow to flush, reset and reconfigure a cluster that already runs (addr:)")
-	flags.BoolVar(&f.watch, "watch", false, "judge again whenever the program, or a file in the target's command line, changes")
+		"allow flushing, resetting and reconfiguring a running cluster (addr:)")
+	flags.BoolVar(&f.watch, "watch", false, "test again whenever the program or a file on its command line changes")
 	addSecure(flags, &f.secure)
 	f.connect.Add(flags)
 	return cmd
@@ -60,42 +61,42 @@ func Ladder(version string) *cobra.Command {
 
 func (f *ladderFlags) run(cmd *cobra.Command) error {
 	if f.target == "" {
-		return &steps.UsageError{Reason: "--target says which server: clusterspec ladder --target 'exec:./my-server " +
-			"--port {port}'"}
+		return &steps.UsageError{Reason: "--target is required, for example: clusterspec ladder --target " +
+			"'exec:./my-server --port {port}'"}
 	}
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
 	out := cmd.OutOrStdout()
 	if !f.watch {
-		_, err := f.turn(ctx, out)
+		_, err := f.climb(ctx, out)
 		return err
 	}
 	files := watched(f.target)
 	if len(files) == 0 {
-		return &steps.UsageError{Reason: fmt.Sprintf("--watch: %s names no file that could change", f.target)}
+		return &steps.UsageError{Reason: fmt.Sprintf("--watch: %s contains no file to watch", f.target)}
 	}
-	wrong := ""
+	failed := ""
 	for ctx.Err() == nil {
 		before := stateOf(files)
 		began := time.Now()
-		if wrong != "" { // probably the scenario that the change is about
-			if err := f.again(ctx, out, wrong); err != nil {
+		if failed != "" { // probably the scenario that the change is about
+			if err := f.retest(ctx, out, failed); err != nil {
 				return err
 			}
 		}
-		first, err := f.turn(ctx, out)
-		if _, told := err.(*reports.ExitError); err != nil && !told {
+		first, err := f.climb(ctx, out)
+		if _, printed := err.(*reports.ExitError); err != nil && !printed {
 			return err
 		}
-		wrong = first
+		failed = first
 		fmt.Fprintf(out, "\n%.1f s; waiting for %s to change\n", time.Since(began).Seconds(), strings.Join(files, ", "))
 		awaitChange(ctx, files, before)
 	}
 	return nil
 }
 
-// judge runs the scenarios with steps.Run or steps.Climb.
-func (f *ladderFlags) judge(
+// runWith runs the scenarios with steps.Run or steps.Climb.
+func (f *ladderFlags) runWith(
 	ctx context.Context, out io.Writer, ids []string, by func(context.Context, steps.Options) (*reports.Report, error),
 ) (*reports.Report, error) {
 	on, err := parseTargets([]string{f.target}, f.form, &f.connect)
@@ -107,37 +108,37 @@ func (f *ladderFlags) judge(
 		return nil, err
 	}
 	defer kit.Close()
-	var telling sync.Mutex // events come from several goroutines
+	var printing sync.Mutex // events come from several goroutines
 	return by(ctx, steps.Options{
 		Targets: on.targets, Names: on.names, Features: features.FS, IDs: ids, UpTo: f.upTo, Suite: f.suite, Seed: 1,
 		Once: true, Destructive: f.destructive, NodeTimeout: time.Duration(f.nodeTimeoutMillis) * time.Millisecond,
 		Progress: func(e reports.Event) {
 			if e.Waiting != nil {
-				telling.Lock()
-				defer telling.Unlock()
+				printing.Lock()
+				defer printing.Unlock()
 				fmt.Fprintf(out, "waiting: %s\n", e.Waiting.Reason)
 			}
 		},
 	})
 }
 
-// again runs a scenario that failed before, and prints its result at once.
-func (f *ladderFlags) again(ctx context.Context, out io.Writer, id string) error {
-	report, err := f.judge(ctx, out, []string{id}, steps.Run)
+// retest runs a scenario that failed before, and prints its result at once.
+func (f *ladderFlags) retest(ctx context.Context, out io.Writer, id string) error {
+	report, err := f.runWith(ctx, out, []string{id}, steps.Run)
 	if err != nil || ctx.Err() != nil || len(report.Results) == 0 {
 		return err
 	}
 	if result := &report.Results[0]; result.Verdict != reports.Pass {
-		fmt.Fprintf(out, "\nstill wrong: %s\n", report.WrongText(result))
+		fmt.Fprintf(out, "\nstill failing: %s\n", report.WrongText(result))
 		return nil
 	}
 	fmt.Fprintf(out, "\n%s passes now\n\n", id)
 	return nil
 }
 
-// turn judges the server once, prints the result, and returns the first scenario that failed.
-func (f *ladderFlags) turn(ctx context.Context, out io.Writer) (wrong string, err error) {
-	report, err := f.judge(ctx, out, nil, steps.Climb)
+// climb tests the server once, prints the result, and returns the first scenario that failed.
+func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, err error) {
+	report, err := f.runWith(ctx, out, nil, steps.Climb)
 	if err != nil {
 		return "", err
 	}
@@ -152,22 +153,22 @@ func (f *ladderFlags) turn(ctx context.Context, out io.Writer) (wrong string, er
 		further = " any further"
 	}
 	if first := report.FirstWrong(joined.Name); first != nil {
-		wrong = first.Case
+		failed = first.Case
 	}
 	if !joined.Joined {
-		fmt.Fprintf(out, "%s cannot be judged%s: %s\n", joined.Name, further, joined.Reason)
-		return wrong, &reports.ExitError{Code: reports.ExitHarness}
+		fmt.Fprintf(out, "%s cannot be tested%s: %s\n", joined.Name, further, joined.Reason)
+		return failed, &reports.ExitError{Code: reports.ExitHarness}
 	}
-	if climb, climbed := report.Climb(joined.Name); !climbed || climb.Next.Number != 0 {
-		return wrong, &reports.ExitError{Code: reports.ExitUnexpected}
+	if reached, climbed := report.Climb(joined.Name); !climbed || reached.Next.Number != 0 {
+		return failed, &reports.ExitError{Code: reports.ExitUnexpected}
 	}
-	return wrong, nil
+	return failed, nil
 }
 
 // watched returns the files in the words of a target: the program and its scripts.
 func watched(named string) []string {
 	var files []string
-	_, spec, _ := catalog.SplitName(named) // the first turn reports errors
+	_, spec, _ := catalog.SplitName(named) // climb reports errors
 	for _, word := range strings.Fields(strings.TrimPrefix(spec, "exec:")) {
 		path, err := exec.LookPath(word)
 		if err != nil {

@@ -16,11 +16,11 @@ func Merge() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "merge RUN...",
-		Short: "Put several runs into one report, side by side",
-		Long: "Put several runs into one report, as if they had been one: runs on other targets, on other machines, " +
-			"or of other scenarios. Each is a report.json or its folder.\n\n" +
-			"They have to be of the same suite, and a case may have only one result on a target.\n\nExit codes: " +
-			"those of clusterspec run.",
+		Short: "Merge several runs into one report",
+		Long: "Merge runs on different targets, on different machines or of different scenarios into one report. " +
+			"Each RUN is a report.json or its folder.\n\n" +
+			"All runs must use the same version of the suite, and a scenario may have only one result per target.\n\n" +
+			"Exit codes: the same as for `clusterspec run`.",
 		Example: "  clusterspec run --target docker:redis:7.4 --out reports/out/redis-7.4\n  clusterspec run " +
 			"--target docker:valkey/valkey:8 --out reports/out/valkey-8\n" +
 			"  clusterspec merge reports/out/redis-7.4 reports/out/valkey-8",
@@ -42,9 +42,9 @@ func Merge() *cobra.Command {
 			written := reports.WriteAll(out, whole, nil)
 			reports.NewConsole(cmd.OutOrStdout(),
 				reports.ConsoleOptions{Color: reports.ColorWanted(os.Stdout, os.Getenv)}).End(whole, out)
-			return ended(whole, written)
+			return exitError(whole, written)
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", filepath.Join("reports", "out", "merged"), "folder of the report")
+	cmd.Flags().StringVar(&out, "out", filepath.Join("reports", "out", "merged"), "folder for the report")
 	return cmd
 }

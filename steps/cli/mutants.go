@@ -39,24 +39,24 @@ type mutantFlags struct {
 
 func (f *mutantFlags) add(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.wanted, "mutants", false,
-		"break the rules of the reference by program, from a checkout, in place of the deliberate errors; names "+
-			"choose by what they contain. What an earlier hunt into the same folder found is kept")
+		"test generated mutants of the reference instead of its deliberate errors; needs a checkout. NAME filters by "+
+			"substring. Earlier results in the same folder are kept")
 	flags.IntVar(&f.sample, "sample", 0, "with --mutants: test only a random sample of this size")
 	flags.Uint64Var(&f.seed, "seed", 1, "with --sample: seed of the random choice")
 	flags.IntVar(&f.most, "most", 0,
-		"with --mutants: the most scenarios to run for each mutant; 0: all that reach it")
+		"with --mutants: maximum number of scenarios per mutant (default: all that reach it)")
 	flags.DurationVar(&f.limit, "limit", 0,
 		"with --mutants: stop after this time, such as 3m; the next run continues")
 	flags.BoolVar(&f.record, "record", false,
-		"with --mutants: record again which scenarios reach which mutant, which takes as long as a whole run")
+		"with --mutants: record again which scenarios reach each mutant; takes one full run")
 	flags.BoolVar(&f.again, "again", false,
-		"with --mutants: also test those again that no scenario noticed in an earlier hunt")
-	flags.StringVar(&f.checkout, "checkout", ".", "with --mutants: the folder of clusterspec's source")
+		"with --mutants: also retest mutants that survived an earlier run")
+	flags.StringVar(&f.checkout, "checkout", ".", "with --mutants: folder with clusterspec's source")
 }
 
-// mostScenarios is how many scenarios are saved for each mutant. The next run tries those first, and then all that have
+// maxSavedScenarios is how many scenarios are saved for each mutant. The next run tries those first, and then all that have
 // ever noticed a deliberate error.
-const mostScenarios = 40
+const maxSavedScenarios = 40
 
 // mutantsAtOnce is how many mutants are tested at the same time, unless --parallel says otherwise. Their scenarios
 // mostly wait.
@@ -70,8 +70,8 @@ type recorded struct {
 	Reach   mutants.Reach
 }
 
-// huntMutants builds the mutants, finds out which scenarios reach them, and runs those.
-func (f *defectFlags) huntMutants(cmd *cobra.Command, names []string) error {
+// testMutants builds the mutants, finds out which scenarios reach them, and runs those.
+func (f *defectFlags) testMutants(cmd *cobra.Command, names []string) error {
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
 	dir, out := filepath.Join(f.out, "mutants"), cmd.OutOrStdout()
@@ -79,17 +79,17 @@ func (f *defectFlags) huntMutants(cmd *cobra.Command, names []string) error {
 	if err != nil {
 		return err
 	}
-	there, err := f.scenarios()
+	ids, err := f.scenarios()
 	if err != nil {
 		return err
 	}
-	if err := made.Build.TryFirst(filepath.Join(f.mutants.checkout, "reports/published/mutants"), there); err != nil {
+	if err := made.Build.TryFirst(filepath.Join(f.mutants.checkout, "reports/published/mutants"), ids); err != nil {
 		return err
 	}
 	noticeable := slices.DeleteFunc(slices.Clone(made.Build.Mutants), func(m mutants.Mutant) bool {
 		return mutants.Equivalent(m.Name) != ""
 	})
-	fmt.Fprintf(out, "%d of %d mutants cannot be noticed, and are left out: steps/mutants/equivalent.txt says why\n",
+	fmt.Fprintf(out, "%d of %d mutants are skipped as equivalent: see steps/mutants/equivalent.txt\n",
 		len(made.Build.Mutants)-len(noticeable), len(made.Build.Mutants))
 	chosen := chooseMutants(noticeable, names, &f.mutants)
 	if len(chosen) == 0 {
@@ -97,31 +97,31 @@ func (f *defectFlags) huntMutants(cmd *cobra.Command, names []string) error {
 	}
 	results := huntResults{dir: dir, found: reports.DefectTable{Suite: f.suite, Command: access.HideArgs(os.Args),
 		Started: time.Now(), Target: "reference"}}
-	hunted, err := results.recall(made.Build.Mutants, chosen, f.mutants.again)
+	pending, err := results.recall(made.Build.Mutants, chosen, f.mutants.again)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%d mutants, %d of them to be hunted\n", len(chosen), len(hunted))
-	tell := tellRows(out, len(hunted))
+	fmt.Fprintf(out, "%d mutants, %d of them to test\n", len(chosen), len(pending))
+	printRow := printRows(out, len(pending))
 	if !cmd.Flags().Changed("parallel") {
 		f.parallel = mutantsAtOnce
 	}
-	hunting, enough := ctx, func() {}
+	limited, cancel := ctx, func() {}
 	if f.mutants.limit > 0 {
-		hunting, enough = context.WithTimeout(ctx, f.mutants.limit)
+		limited, cancel = context.WithTimeout(ctx, f.mutants.limit)
 	}
-	defer enough()
-	var unwritten error
-	err = made.Build.Hunt(hunting, hunted, made.Reach, f.mutants.most, f.parallel, func(row reports.DefectRow) {
-		tell(row)
-		unwritten = results.add(row)
+	defer cancel()
+	var writeErr error
+	err = made.Build.Hunt(limited, pending, made.Reach, f.mutants.most, f.parallel, func(row reports.DefectRow) {
+		printRow(row)
+		writeErr = results.add(row)
 	})
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		fmt.Fprintf(out, "%s are over; %d mutants are left for the next hunt\n", f.mutants.limit,
+		fmt.Fprintf(out, "stopped after %s; %d mutants are left for the next run\n", f.mutants.limit,
 			len(chosen)-len(results.found.Defects))
 		err = nil
 	}
-	if err = errors.Join(err, unwritten); err != nil || len(results.found.Defects) == 0 {
+	if err = errors.Join(err, writeErr); err != nil || len(results.found.Defects) == 0 {
 		return err
 	}
 	results.print(out)
@@ -168,20 +168,20 @@ func (f *defectFlags) reachOf(
 	ctx context.Context, out io.Writer, build *mutants.Build, dir string,
 ) (mutants.Reach, error) {
 	if !f.mutants.record {
-		there, err := f.scenarios()
+		ids, err := f.scenarios()
 		if err != nil {
 			return nil, err
 		}
-		reach, err := build.Recall(there)
+		reach, err := build.Recall(ids)
 		if err != nil {
 			return nil, err
 		}
 		return reach, f.prefer(build, reach)
 	}
-	const told = 50
+	const printEvery = 50
 	reach, err := build.Record(ctx, features.FS, f.ids, f.parallel, func(done, all int) {
-		if done%told == 0 || done == all {
-			fmt.Fprintf(out, "%d of %d scenarios looked at for the mutants they come by\n", done, all)
+		if done%printEvery == 0 || done == all {
+			fmt.Fprintf(out, "recorded the coverage of %d of %d scenarios\n", done, all)
 		}
 	})
 	if err != nil {
@@ -190,12 +190,12 @@ func (f *defectFlags) reachOf(
 	if err := f.prefer(build, reach); err != nil {
 		return nil, err
 	}
-	text, err := build.Remember(reach, mostScenarios)
+	text, err := build.Remember(reach, maxSavedScenarios)
 	if err != nil {
 		return nil, err
 	}
 	file := filepath.Join(dir, "reach.json")
-	fmt.Fprintf(out, "%s is what steps/mutants/reach.json may say from now on\n", file)
+	fmt.Fprintf(out, "to keep this coverage, copy %s to steps/mutants/reach.json\n", file)
 	return reach, os.WriteFile(file, text, 0o644)
 }
 
@@ -224,8 +224,8 @@ func chooseMutants(all []mutants.Mutant, words []string, f *mutantFlags) []mutan
 			!slices.ContainsFunc(words, func(word string) bool { return strings.Contains(m.Name, word) })
 	})
 	if f.sample > 0 && f.sample < len(chosen) {
-		chance := rand.New(rand.NewPCG(f.seed, 0))
-		chance.Shuffle(len(chosen), func(i, j int) { chosen[i], chosen[j] = chosen[j], chosen[i] })
+		random := rand.New(rand.NewPCG(f.seed, 0))
+		random.Shuffle(len(chosen), func(i, j int) { chosen[i], chosen[j] = chosen[j], chosen[i] })
 		chosen = chosen[:f.sample]
 	}
 	return chosen

@@ -12,16 +12,16 @@ import (
 	"github.com/clusterspec/clusterspec/steps/mutants"
 )
 
-// huntResults has the results of a hunt for mutants and of earlier ones into the same folder.
+// huntResults has the results of a run on mutants and of earlier ones into the same folder.
 type huntResults struct {
 	dir    string
 	found  reports.DefectTable // about the chosen mutants
-	others []reports.DefectRow // about the others, from earlier hunts
+	others []reports.DefectRow // about the others, from earlier runs
 }
 
-// recall reads the results of earlier hunts. It returns the chosen mutants that have none; with again, also those that
+// recall reads the results of earlier runs. It returns the chosen mutants that have none; with again, also those that
 // no scenario noticed.
-func (r *huntResults) recall(all, chosen []mutants.Mutant, again bool) (hunted []mutants.Mutant, err error) {
+func (r *huntResults) recall(all, chosen []mutants.Mutant, again bool) (pending []mutants.Mutant, err error) {
 	earlier, err := readEarlier(filepath.Join(r.dir, reports.FileDefectsJSON), false)
 	if err != nil || earlier == nil {
 		return chosen, err
@@ -34,7 +34,7 @@ func (r *huntResults) recall(all, chosen []mutants.Mutant, again bool) (hunted [
 		if row, known := rows[m.Name]; known && (row.Caught() || !again) {
 			r.found.Defects = append(r.found.Defects, row)
 		} else {
-			hunted = append(hunted, m)
+			pending = append(pending, m)
 		}
 		delete(rows, m.Name)
 	}
@@ -43,10 +43,10 @@ func (r *huntResults) recall(all, chosen []mutants.Mutant, again bool) (hunted [
 			r.others = append(r.others, row)
 		}
 	}
-	return hunted, nil
+	return pending, nil
 }
 
-// add saves a result at once, so that the next hunt continues after an interruption.
+// add saves a result at once, so that the next run continues after an interruption.
 func (r *huntResults) add(row reports.DefectRow) error {
 	r.found.Defects, r.found.Finished = append(r.found.Defects, row), time.Now()
 	return reports.WriteDefectTable(r.dir, r.all())
@@ -72,5 +72,6 @@ func (r *huntResults) print(out io.Writer) {
 	}
 	const percent = 100
 	caught := all - len(uncaught)
-	fmt.Fprintf(out, "\n%d of %d mutants are caught (%d %%); %s has the table\n", caught, all, percent*caught/all, r.dir)
+	fmt.Fprintf(out,
+		"\n%d of %d mutants are caught (%d %%); results are in %s\n", caught, all, percent*caught/all, r.dir)
 }

@@ -34,15 +34,17 @@ func Repro(version string) *cobra.Command {
 	f := reproFlags{suite: version}
 	cmd := &cobra.Command{
 		Use:   "repro ID",
-		Short: "Run a scenario with everything recorded and write a bundle: scripts, wire logs, states of nodes, logs",
-		Long: "Run a scenario with everything recorded, and write a folder with all of it: the result as a page, the " +
-			"command that repeats it, what its clients sent as a script\n" +
-			"of redis-cli and as a Go test, every request and reply, every frame of the bus, every node's CLUSTER " +
-			"NODES and nodes.conf before, at and after, and all logs.\n\n" +
-			"Frames are seen by a proxy in the path of every link. It could change what happens, so it stands in a " +
-			"second run of its own, whose verdict is in bus.log.\n\n" +
-			"Without --target it is that of the result in the last report that did not pass, with the seed and the " +
-			"flags of that run.\n\nExit codes: those of `clusterspec run` for this one scenario.",
+		Short: "Record one scenario and write a bundle for debugging: scripts, traffic, node states and logs",
+		Long: "Record one scenario and write a folder for debugging. It contains:\n" +
+			"  - the result, and a command and a Go test that repeat the scenario\n" +
+			"  - a redis-cli script with the requests of its clients\n" +
+			"  - all requests, replies, cluster bus frames and logs\n" +
+			"  - each node's CLUSTER NODES and nodes.conf before, during and after the scenario\n\n" +
+			"Recording frames needs a proxy on every link, which may affect the result. So frames are recorded in a " +
+			"second run, whose verdict is in bus.log.\n\n" +
+			"Without --target, it uses the target on which the scenario did not pass in the last report, with the " +
+			"seed and flags of that run.\n\n" +
+			"Exit codes: the same as for `clusterspec run`.",
 		Example: "  clusterspec repro redirection/moved/1\n  clusterspec repro failure/failover/10 --target " +
 			"'exec:./my-server' --zip ranks.zip",
 		Args: cobra.ExactArgs(1),
@@ -52,18 +54,16 @@ func Repro(version string) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.target, "target", "", "what to judge")
+	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
 	flags.StringVar(&f.form, "form", "", formHelp)
-	flags.StringVar(&f.features, "features", "", "the folder with the scenario, if it is one of your own")
-	flags.StringVar(&f.report, "report", lastReport, "the report.json with the result to reproduce, or its folder")
+	flags.StringVar(&f.features, "features", "", "folder with your own .feature files")
+	flags.StringVar(&f.report, "report", lastReport, "report.json with the result to reproduce, or its folder")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of all random choices")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", int(steps.DefaultNodeTimeout/time.Millisecond),
 		"cluster-node-timeout in milliseconds")
-	flags.StringVar(&f.out, "out", "", "folder of the bundle (default reports/out/repro/ID)")
-	flags.StringVar(&f.zip, "zip", "", "pack the folder into this file as well")
-	flags.BoolVar(&f.ownKeys, "own-keys", false,
-		"on a cluster that already runs (addr:), write and delete keys below clusterspec:, which expire; without it, "+
-			"only look")
+	flags.StringVar(&f.out, "out", "", "folder for the bundle (default reports/out/repro/ID)")
+	flags.StringVar(&f.zip, "zip", "", "also pack the folder into this zip file")
+	flags.BoolVar(&f.ownKeys, "own-keys", false, ownKeysHelp)
 	addSecure(flags, &f.secure)
 	f.connect.Add(flags)
 	return cmd
@@ -127,7 +127,7 @@ func (f *reproFlags) record(ctx context.Context, on namedTargets) (b *bundle.Bun
 	case err != nil:
 		b.Unwatched = err.Error()
 	case recording == nil || len(recording.Frames) == 0:
-		b.Unwatched = "no frame came by"
+		b.Unwatched = "no frame was seen"
 		if len(watched.Results) > 0 && watched.Results[0].Reason != "" {
 			b.Unwatched = watched.Results[0].Reason
 		}
@@ -170,7 +170,7 @@ func (f *reproFlags) fill(cmd *cobra.Command) error {
 		return err
 	}
 	if len(cases) != 1 {
-		return &steps.UsageError{Reason: fmt.Sprintf("%s stands for %d scenarios; name one, such as %s", f.id,
+		return &steps.UsageError{Reason: fmt.Sprintf("%s matches %d scenarios; choose one, such as %s", f.id,
 			len(cases), cases[0].ID)}
 	}
 	if f.out == "" {
@@ -183,7 +183,7 @@ func (f *reproFlags) fill(cmd *cobra.Command) error {
 func (f *reproFlags) fromReport(cmd *cobra.Command) error {
 	report, err := readReport(f.report)
 	if err != nil {
-		return &steps.UsageError{Reason: "on which target? Say --target, or --report: " + err.Error()}
+		return &steps.UsageError{Reason: "--target or --report is required: " + err.Error()}
 	}
 	for _, x := range report.Unsettled() {
 		for _, t := range report.Targets {
@@ -197,5 +197,5 @@ func (f *reproFlags) fromReport(cmd *cobra.Command) error {
 		}
 	}
 	return &steps.UsageError{Reason: fmt.Sprintf(
-		"on which target? %s has no result of %s that did not pass; say --target", f.report, f.id)}
+		"--target is required: %s has no failure of %s", f.report, f.id)}
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/clusterspec/clusterspec/steps"
 )
 
-// again selects the scenarios that did not pass in an earlier run, with its seed and, unless --target is given, its
-// targets. For a target that was not judged it selects all scenarios.
-func (f *runFlags) again(cmd *cobra.Command) error {
+// selectFailed selects the scenarios that did not pass in an earlier run, with its seed and, unless --target is given,
+// its targets. For a target that could not be tested it selects all scenarios.
+func (f *runFlags) selectFailed(cmd *cobra.Command) error {
 	if err := takeFlags(cmd, f.known.failed); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (f *runFlags) again(cmd *cobra.Command) error {
 		fmt.Fprintf(cmd.OutOrStdout(), "note     %s is no longer in the suite\n", id)
 	}
 	if len(f.ids) == 0 {
-		fmt.Fprintf(cmd.OutOrStdout(), "nothing in %s is to be run again: %s\n", f.known.failedFile, tally(earlier))
+		fmt.Fprintf(cmd.OutOrStdout(), "nothing to rerun in %s: %s\n", f.known.failedFile, tally(earlier))
 		return &reports.ExitError{Code: reports.ExitNothing}
 	}
 	if !cmd.Flags().Changed("seed") {

@@ -33,7 +33,7 @@ type runFlags struct {
 	known                    known
 	connect                  access.Flags
 	whole                    bool // for init: all levels
-	starts                   bool // this is init
+	isInit                   bool
 	defects                  *reports.DefectTable
 	fromFile                 []string // flags that a settings file has set
 }
@@ -43,12 +43,14 @@ func Run(version string) *cobra.Command {
 	f := runFlags{suite: version}
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Run the features against one or more targets and write a report",
-		Long: "Run the features against one or more targets and write a report.\n\n" +
-			"Without --target: the reference, redis-server if it is on PATH, and Redis in containers if a Docker " +
-			"engine answers.\n\nTargets:\n" + targetHelp() +
-			"\nA file " + SettingsFile + " in this folder is read as well: flags of this command, each as a key.\n" +
-			"\nExit codes:" + exitHelp(),
+		Short: "Run the scenarios on one or more targets and write a report",
+		Long: "Run the scenarios on one or more targets and write a report.\n\n" +
+			"Default targets: the reference, redis-server if it is on PATH, and Redis in containers if Docker is " +
+			"available.\n\n" +
+			"Targets:\n" + targetHelp() +
+			"\n" +
+			"Flags can also be set " +
+			"in " + SettingsFile + " in the current folder, with their names as keys.\n\nExit codes:" + exitHelp(),
 		Example: "  clusterspec run\n  clusterspec run --target redis-server --target 'exec:./my-server --port " +
 			"{port} --dir {dir}'\n" +
 			"  clusterspec run --target redis-server --id redirection/moved --level must",
@@ -62,37 +64,35 @@ func Run(version string) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.targets, "target", nil,
-		"what to judge; NAME=TARGET gives it a name in reports; may be repeated")
+		"server to test; NAME=TARGET names it in reports; may be repeated")
 	f.filter.add(flags)
 	flags.BoolVar(&f.require, "require", false,
-		"count it as a failure if a target does not join or lacks an ability that a scenario needs")
+		"fail if a target is unavailable or lacks an ability that a scenario needs")
 	flags.BoolVar(&f.requireTools, "require-tools", false,
-		"count it as a failure if this machine lacks something that a scenario needs (redis-cli, a client library)")
+		"fail if this machine lacks a tool that a scenario needs, such as redis-cli")
 	flags.StringVar(&f.profile, "profile", "",
-		"judge targets by this profile, such as redis-6.2, instead of by their own version")
-	flags.BoolVar(&f.ownKeys, "own-keys", false,
-		"on a cluster that already runs (addr:), write and delete keys below clusterspec:, which expire; without it, "+
-			"only look")
+		"use this version profile, such as redis-6.2, instead of the detected one")
+	flags.BoolVar(&f.ownKeys, "own-keys", false, ownKeysHelp)
 	flags.BoolVar(&f.destructive, "destructive", false,
-		"allow to flush, reset and reconfigure clusters that already run (addr:)")
+		"allow flushing, resetting and reconfiguring running clusters (addr:)")
 	addSecure(flags, &f.secure)
 	flags.StringVar(&f.form, "form", "", formHelp)
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0,
-		fmt.Sprintf("cluster-node-timeout in milliseconds; all waiting is measured in it (default %d, for the "+
+		fmt.Sprintf("cluster-node-timeout in milliseconds; all time limits are multiples of it (default %d, for the "+
 			"reference %d)",
 			steps.DefaultNodeTimeout.Milliseconds(), steps.EmbeddedNodeTimeout.Milliseconds()))
 	flags.IntVar(&f.parallel, "parallel", 0,
-		"scenarios at the same time on each target (default: as many as the processors can take)")
+		"number of scenarios to run in parallel on each target (default: depends on the CPUs)")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of all random choices")
-	flags.IntVar(&f.repeat, "repeat", 1, "how often each scenario is run; one that both passes and fails is flaky")
+	flags.IntVar(&f.repeat, "repeat", 1, "run each scenario this many times; mixed results count as flaky")
 	flags.IntVar(&f.retry, "retry", 0,
-		"how often a scenario that failed is run again, until it passes; then it is flaky")
-	flags.BoolVar(&f.shuffle, "shuffle", false, "run the scenarios in a random order, which depends on the seed")
+		"retry a failed scenario up to this many times; if it then passes, it counts as flaky")
+	flags.BoolVar(&f.shuffle, "shuffle", false, "run the scenarios in a random order determined by --seed")
 	flags.BoolVar(&f.quiet, "quiet", false, "print only the summary, not each result")
 	flags.StringVar(&f.defectsFile, "defects", "",
-		"defects.json of clusterspec defects: the report then shows which scenarios catch which deliberate errors")
-	flags.StringVar(&f.out, "out", "reports/out", "folder of the report")
-	flags.BoolVar(&f.noReport, "no-report", false, "write no report")
+		"defects.json of 'clusterspec defects'; adds to the report which scenarios catch which deliberate errors")
+	flags.StringVar(&f.out, "out", "reports/out", "folder for the report")
+	flags.BoolVar(&f.noReport, "no-report", false, "do not write a report")
 	flags.StringVar(&f.ndjson, "ndjson", "",
 		"also write the results as Cucumber Messages to this file; with several targets, one file for each")
 	f.known.add(flags)
@@ -100,7 +100,11 @@ func Run(version string) *cobra.Command {
 	return cmd
 }
 
-const formHelp = "a command that forms a cluster of started nodes, for a server without CLUSTER MEET (docs/ladder.md)"
+// Descriptions of flags that several commands have.
+const (
+	formHelp    = "command that forms the cluster, for servers without CLUSTER MEET (docs/running.md)"
+	ownKeysHelp = "allow writing temporary keys with the prefix clusterspec: to a running cluster (addr:)"
+)
 
 // targetHelp lists the text forms of targets.
 func targetHelp() string {
@@ -121,7 +125,7 @@ func exitHelp() (text string) {
 func run(cmd *cobra.Command, f *runFlags) error {
 	if f.nodeTimeoutMillis < 0 || f.parallel < 0 || f.repeat < 1 || f.retry < 0 {
 		return &steps.UsageError{Reason: "--repeat must be at least 1, and --node-timeout, --parallel and --retry " +
-			"not below 0"}
+			"must not be negative"}
 	}
 	if err := f.known.read(); err != nil {
 		return err
@@ -130,7 +134,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	if f.known.failed != nil {
-		if err := f.again(cmd); err != nil {
+		if err := f.selectFailed(cmd); err != nil {
 			return err
 		}
 	}
@@ -148,7 +152,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	if len(cases) == 0 {
-		fmt.Fprintf(cmd.OutOrStdout(), "no scenario is selected by %s; the last report stays as it is\n",
+		fmt.Fprintf(cmd.OutOrStdout(), "no scenario matches %s; the last report is kept\n",
 			f.filter.words())
 		return &reports.ExitError{Code: reports.ExitNothing}
 	}
@@ -156,16 +160,16 @@ func run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	if !f.noReport {
-		leave, err := startReport(f.out)
+		done, err := startReport(f.out)
 		if err != nil {
 			return err
 		}
-		defer leave()
+		defer done()
 	}
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
 	console := reports.NewConsole(cmd.OutOrStdout(),
-		reports.ConsoleOptions{Color: reports.ColorWanted(os.Stdout, os.Getenv), Quiet: f.quiet, Succeeds: f.starts})
+		reports.ConsoleOptions{Color: reports.ColorWanted(os.Stdout, os.Getenv), Quiet: f.quiet, Succeeds: f.isInit})
 	var absent []reports.Target
 	if len(on.targets) == 0 {
 		on.targets, absent = f.discover(ctx, cmd.OutOrStdout(), console)
@@ -176,7 +180,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 	}
 	defer kit.Close()
 	options := f.options(on)
-	options.Progress = f.known.judging(console.Event)
+	options.Progress = f.known.declaring(console.Event)
 	report, err := steps.Run(ctx, options)
 	if err != nil {
 		return err
@@ -185,7 +189,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 	if err := f.known.apply(report, f.unfiltered()); err != nil {
 		return err
 	}
-	return f.deliver(report, console)
+	return f.finish(report, console)
 }
 
 // readDefects reads the table of defects for the report, if --defects is set.
@@ -204,8 +208,8 @@ func (f *runFlags) readDefects() error {
 	return nil
 }
 
-// deliver writes the report, prints the summary, and returns the exit code.
-func (f *runFlags) deliver(report *reports.Report, console *reports.Console) error {
+// finish writes the report, prints the summary, and returns the exit code.
+func (f *runFlags) finish(report *reports.Report, console *reports.Console) error {
 	var written error
 	dir := ""
 	if !f.noReport {
@@ -216,14 +220,14 @@ func (f *runFlags) deliver(report *reports.Report, console *reports.Console) err
 		written = errors.Join(written, messages.WriteFiles(f.ndjson, report, f.files()))
 	}
 	console.End(report, dir)
-	changed, err := f.known.keep(report)
+	changed, err := f.known.updateDeclaration(report)
 	written = errors.Join(written, err)
 	console.Say(changed)
-	return ended(report, written)
+	return exitError(report, written)
 }
 
-// ended returns the exit code of a report, with any error of writing it.
-func ended(report *reports.Report, written error) error {
+// exitError returns the exit code of a report, with any error of writing it.
+func exitError(report *reports.Report, written error) error {
 	code := report.Exit()
 	switch {
 	case code == reports.ExitExpected:

@@ -9,19 +9,19 @@ import (
 )
 
 // addSecure defines --secure.
-func addSecure(flags *pflag.FlagSet, means *string) {
-	flags.StringVar(means, "secure", "", "start clusters secured, by TLS, a password or both: tls, auth or tls,auth")
+func addSecure(flags *pflag.FlagSet, mode *string) {
+	flags.StringVar(mode, "secure", "", "start clusters with TLS, a password or both: tls, auth or tls,auth")
 }
 
 // startSecured makes all targets start secured clusters according to --secure. The caller closes the kit, which is nil
 // without that flag.
-func startSecured(means string, targets []target.Target) (*secure.Kit, error) {
-	if means == "" {
+func startSecured(mode string, targets []target.Target) (*secure.Kit, error) {
+	if mode == "" {
 		return nil, nil
 	}
-	parsed, err := secure.ParseMeans(means)
+	parsed, err := secure.ParseMeans(mode)
 	if err != nil {
-		return nil, &steps.UsageError{Reason: "--secure " + means + ": " + err.Error()}
+		return nil, &steps.UsageError{Reason: "--secure " + mode + ": " + err.Error()}
 	}
 	kit, err := secure.NewKit(parsed)
 	if err != nil {

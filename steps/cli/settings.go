@@ -67,13 +67,13 @@ func (f *runFlags) takeFrom(cmd *cobra.Command, name string) error {
 	}
 	if isDeclaration && slices.Contains(taken, "targets") && f.known.declarationFile == "" {
 		f.known.declarationFile = name
-		taken = append(taken, "what is known")
+		taken = append(taken, "known failures")
 	}
 	switch {
 	case len(taken) > 0:
 		fmt.Fprintf(cmd.OutOrStdout(), "read     %s: %s\n", name, strings.Join(taken, ", "))
 	case isDeclaration && f.known.declarationFile == "":
-		fmt.Fprintf(cmd.OutOrStdout(), "note     %s says what is known of a server; --declaration %s makes it count\n",
+		fmt.Fprintf(cmd.OutOrStdout(), "note     %s has known failures; apply them with --declaration %s\n",
 			name, name)
 	}
 	return nil

@@ -33,7 +33,7 @@ func parseTargets(texts []string, form string, connect *access.Flags) (on namedT
 			return on, &steps.UsageError{Reason: err.Error()}
 		}
 		if name != "" && taken[name] {
-			return on, &steps.UsageError{Reason: fmt.Sprintf("two targets have the name %q; each needs its own", name)}
+			return on, &steps.UsageError{Reason: fmt.Sprintf("two targets are named %q; names must be unique", name)}
 		}
 		taken[name] = true
 		on.targets, on.names = append(on.targets, target.FormedBy(t, form)), append(on.names, name)

@@ -16,15 +16,15 @@ import (
 const unfinishedFile = "unfinished"
 
 // startReport creates the report's folder and checks that it is writable, since a run takes minutes and its result
-// would be lost. The caller calls leave at the end.
-func startReport(dir string) (leave func(), err error) {
-	const elsewhere = "choose another with --out, or --no-report"
+// would be lost. The caller calls done at the end.
+func startReport(dir string) (done func(), err error) {
+	const elsewhere = "choose another with --out, or use --no-report"
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("making the report's folder: %w: %s", err, elsewhere)
+		return nil, fmt.Errorf("creating the report folder: %w: %s", err, elsewhere)
 	}
 	file := filepath.Join(dir, unfinishedFile)
 	if err := os.WriteFile(file, []byte(time.Now().Format(time.DateTime)+"\n"), 0o644); err != nil {
-		return nil, fmt.Errorf("writing into the report's folder: %w: %s", err, elsewhere)
+		return nil, fmt.Errorf("writing to the report folder: %w: %s", err, elsewhere)
 	}
 	return func() { os.Remove(file) }, nil
 }
@@ -47,15 +47,15 @@ func prepareFiles(files ...string) error {
 	return nil
 }
 
-// isFinished returns an error if a later run has not finished its report in the same folder.
-func isFinished(report string) error {
+// checkFinished returns an error if a later run has not finished its report in the same folder.
+func checkFinished(report string) error {
 	file := filepath.Join(filepath.Dir(report), unfinishedFile)
 	began, err := os.ReadFile(file)
 	if err != nil {
 		return nil
 	}
 	return &steps.UsageError{Reason: fmt.Sprintf(
-		"%s is not of the last run: that one began at %s and still runs, or was killed; run it again, or remove %s "+
-			"to read the earlier report",
+		"%s is out of date: a run that started at %s is still running or was killed; run again, or remove %s to read "+
+			"the earlier report",
 		report, strings.TrimSpace(string(began)), file)}
 }
