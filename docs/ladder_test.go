@@ -1,30 +1,22 @@
 package docs_test
 
 import (
-	"fmt"
-	"os"
-	"regexp"
-	"strings"
 	"testing"
+
+	"go.yaml.in/yaml/v3"
 )
 
-// The page about the ladder tells of every rung that there is.
-func TestLadderHasItsRungs(t *testing.T) {
-	page, err := os.ReadFile("ladder.md")
-	if err != nil {
+func TestTablesOfRungs(t *testing.T) {
+	var rungs []struct{ Rung, Name, Means, Why string }
+	if err := yaml.Unmarshal([]byte(read(t, "../features/ladder.yaml")), &rungs); err != nil {
 		t.Fatal(err)
 	}
-	ladder, err := os.ReadFile("../features/ladder.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	rungs := regexp.MustCompile(`rung: (\d+), name: (?:"([^"]+)"|([^,}]+))`).FindAllStringSubmatch(string(ladder), -1)
-	if len(rungs) == 0 {
-		t.Fatal("the ladder has no rungs")
-	}
+	table := head("rung", "name", "what works", "why at this point")
 	for _, r := range rungs {
-		if row := fmt.Sprintf("| %s | %s%s |", r[1], r[2], r[3]); !strings.Contains(string(page), row) {
-			t.Errorf("ladder.md has no row %s", row)
+		if r.Means == "" || r.Why == "" {
+			t.Errorf("rung %s in features/ladder.yaml needs the keys means and why", r.Rung)
 		}
+		table += row(r.Rung, r.Name, r.Means, r.Why)
 	}
+	goldenParts(t, "ladder.md", tableBegins, table)
 }

@@ -21,10 +21,12 @@ type Ladder struct {
 	brings map[string]int // rung by the server feature that it introduces
 }
 
-// rungLine is an entry of ladder.yaml.
-type rungLine struct {
+// rungEntry is an entry of ladder.yaml.
+type rungEntry struct {
 	Rung  int      `yaml:"rung"`
 	Name  string   `yaml:"name"`
+	Means string   `yaml:"means"` // for docs/ladder.md
+	Why   string   `yaml:"why"`   // for docs/ladder.md
 	Holds []string `yaml:"holds"`
 	// Brings lists the server features that this rung introduces: see needs.go.
 	Brings []string `yaml:"brings"`
@@ -32,7 +34,7 @@ type rungLine struct {
 
 // ReadLadder reads ladder.yaml. A suite without this file has an empty ladder.
 func ReadLadder(files fs.FS) (*Ladder, error) {
-	var lines []rungLine
+	var lines []rungEntry
 	if err := readData(files, "ladder.yaml", &lines); err != nil {
 		return nil, err
 	}
