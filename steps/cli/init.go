@@ -15,7 +15,7 @@ import (
 
 // declarationHead is the beginning of a new declaration. The settings that it was made with follow.
 const declarationHead = `# Known failures and missing features of this server.
-# A stale entry fails the run. The format is described in clusterspec's docs/testing-your-server.md.
+# A stale entry fails the run. The format is described in clusterspec's docs/running.md.
 #
 #   clusterspec run --declaration %s
 `

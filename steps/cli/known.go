@@ -29,7 +29,7 @@ type known struct {
 
 func (k *known) add(flags *pflag.FlagSet) {
 	flags.StringVar(&k.declarationFile, "declaration", "",
-		"file with known failures and missing features (docs/testing-your-server.md)")
+		"file with known failures and missing features (docs/running.md)")
 	flags.BoolVar(&k.update, "update-declaration", false,
 		"add new failures to the declaration, and remove entries that pass")
 	flags.StringVar(&k.baselineFile, "baseline", "",

@@ -5,7 +5,7 @@
 //	exec:python3 server.py --config {conf}
 //
 // The program is started once for each node, without a shell, in a folder of its own. docs/running.md describes the
-// placeholders, and docs/ladder.md those for the topology.
+// placeholders.
 //
 // The program has to
 //   - accept redis-server's options, if the command line has no placeholder;
@@ -114,7 +114,7 @@ func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cl
 	return t.start(ctx, program, options, topology)
 }
 
-// forbidsDebug starts a node to find out whether a program with another name than Redis's has its option for DEBUG.
+// forbidsDebug starts a node to find out whether a program that is not named like Redis has enable-debug-command.
 func (t *Target) forbidsDebug(ctx context.Context, program string, options map[string]string) bool {
 	if isRedis(program) || !t.command.takesOptions() {
 		return false
@@ -122,7 +122,7 @@ func (t *Target) forbidsDebug(ctx context.Context, program string, options map[s
 	ctx = access.With(ctx, access.Access{})
 	c, err := t.start(ctx, program, options, target.Topology{Nodes: 1})
 	if err != nil {
-		return false // the caller's start fails too, and tells why
+		return false // the caller's start fails too, and reports the error
 	}
 	defer c.Close()
 	return target.ForbidsDebug(ctx, c.Nodes()[0])
@@ -192,8 +192,8 @@ func (c *Cluster) start(
 	return nil
 }
 
-// startAgain restarts the nodes that have ended, and reports whether all run: some programs end if the nodes that they
-// are to join are not up yet.
+// startAgain restarts nodes that have exited, and reports whether all are running. Some programs exit if their peers
+// are not up yet.
 func (c *Cluster) startAgain(ctx context.Context) bool {
 	var down []*Node
 	for _, n := range c.nodes {
