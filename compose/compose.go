@@ -1,5 +1,6 @@
-// Package compose holds compose files that start clusters in containers. Its sub-packages are the harness's targets and
-// its Redis client.
+// Package compose holds Docker Compose files that start clusters. Its sub-packages are the harness's infrastructure:
+// targets (target), the Redis client (wire), TLS and passwords (access, secure), the fault proxy (faults), the
+// simulated node (puppet), and helpers for the command line (usage, near, ending).
 package compose
 
 import _ "embed"

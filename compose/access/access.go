@@ -30,7 +30,7 @@ type Access struct {
 	name string
 }
 
-// Secret is a text that prints as "(hidden)" in reports, logs and errors.
+// Secret is a string that prints as "(hidden)" in reports, logs and errors.
 type Secret string
 
 // hidden replaces a secret.
@@ -61,7 +61,7 @@ func (a Access) Flags() (flags []string) {
 	return flags
 }
 
-// Environment passes the password to redis-cli.
+// Environment returns the variables that pass the password to redis-cli.
 func (a Access) Environment() []string {
 	if a.Password == "" {
 		return nil
@@ -85,14 +85,14 @@ type key struct{}
 // With returns a context in which connections are made according to a.
 func With(ctx context.Context, a Access) context.Context { return context.WithValue(ctx, key{}, a) }
 
-// Of returns how to connect in a context: what With has set, else plain text without a password.
+// Of returns the Access that With stored in a context, or else plain text without a password.
 func Of(ctx context.Context) Access {
 	a, _ := ctx.Value(key{}).(Access)
 	return a
 }
 
-// WithLogin adds AUTH or AUTH2 to a MIGRATE, for the source to authenticate at the target. It leaves other commands
-// alone, and a MIGRATE that has one already.
+// WithLogin adds AUTH or AUTH2 to a MIGRATE, so that the source can authenticate at the target. It leaves other
+// commands alone, and a MIGRATE that has one already.
 func (a Access) WithLogin(args []string) []string {
 	const first = 6 // MIGRATE host port key database timeout
 	if a.Password == "" || len(args) < first || !strings.EqualFold(args[0], "MIGRATE") {

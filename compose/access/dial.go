@@ -24,7 +24,7 @@ func (a Access) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return a.DialThrough(ctx, addr, func(plain net.Conn) net.Conn { return plain })
 }
 
-// DialThrough is Dial for callers that transport the TLS bytes themselves: through wraps the TCP connection below TLS.
+// DialThrough is like Dial, but lets the caller wrap the TCP connection below TLS.
 func (a Access) DialThrough(ctx context.Context, addr string, through func(plain net.Conn) net.Conn) (net.Conn, error) {
 	var dialer net.Dialer
 	plain, err := dialer.DialContext(ctx, "tcp", addr)

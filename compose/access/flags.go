@@ -145,8 +145,8 @@ func askPassword() (string, error) {
 	return strings.TrimRight(line, "\r\n"), nil
 }
 
-// Lend defines the flags, skipping those that exist already, and returns a function that evaluates them. It only uses
-// types of the standard library, for packages that may not import this one.
+// Lend defines the flags that do not exist yet, and returns a function that evaluates them. It only uses types of the
+// standard library, for packages that may not import this one.
 func Lend(flags *pflag.FlagSet) func() (config *tls.Config, user, password string, err error) {
 	f, own := &Flags{}, pflag.NewFlagSet("", pflag.ContinueOnError)
 	f.Add(own)

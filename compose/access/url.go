@@ -28,7 +28,7 @@ func IsURL(text string) bool {
 	return found && known
 }
 
-// Parse reads host:port or a URL, or several separated by commas. Settings in a URL override those of otherwise. All
+// Parse reads host:port or a URL, or several separated by commas. Settings in a URL override the defaults. All
 // addresses of a list share one Access.
 //
 // Errors never contain a password.

@@ -4,11 +4,11 @@ import (
 	"strconv"
 )
 
-// How much of a command is kept.
+// Limits for the part of a command that is kept.
 const (
 	keptArgs  = 3
 	keptBytes = 64   // per argument
-	lineBytes = 1024 // of a line with a length, far above what one needs
+	lineBytes = 1024 // of a length line such as "$5"
 )
 
 // commands parses a stream of requests, in pieces of any size, and reports the first arguments of each. At anything
@@ -16,9 +16,9 @@ const (
 // affected.
 type commands struct {
 	blind bool
-	line  []byte   // the line with a length that is being read
-	args  int      // arguments of the command still to come
-	skip  int      // bytes still to come of the argument and its line end
+	line  []byte   // the incomplete length line
+	args  int      // remaining arguments of the command
+	skip  int      // remaining bytes of the argument, including CRLF
 	arg   []byte   // the kept part of the argument
 	kept  []string // arguments so far
 }

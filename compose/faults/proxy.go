@@ -39,21 +39,21 @@ type Proxy struct {
 
 	serving sync.WaitGroup
 
-	dials, serves *tls.Config // TLS towards nodes, and towards whoever connects; nil: plain text
+	dials, serves *tls.Config // TLS for outgoing and incoming connections; nil: plain text
 
 	mutex    sync.Mutex
 	rules    Rules
 	changed  chan struct{} // closed when the rules change
 	fronts   map[string]*front
 	links    map[*link]bool
-	migrates map[string]string // by node that receives keys: the node that was last sent a MIGRATE to it
+	migrates map[string]string // source of the last MIGRATE, by target node
 	closed   bool
 }
 
 // dialLimit ends the attempt to reach a paused node with a full accept queue.
 const dialLimit = 5 * time.Second
 
-// front is the address that a node announces, and the node behind it.
+// front is the proxy's listener for one node, which announces it as its own address.
 type front struct {
 	name      string
 	port      *target.Port // the announced ports
@@ -189,7 +189,7 @@ func (p *Proxy) forget(l *link) {
 	delete(p.links, l)
 }
 
-// Change changes the rules.
+// Change edits the rules under the proxy's lock, and wakes up the links that wait for them.
 func (p *Proxy) Change(change func(*Rules)) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

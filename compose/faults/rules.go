@@ -9,14 +9,14 @@ import (
 
 // Rules decide what happens to traffic between nodes. The zero value forwards everything.
 type Rules struct {
-	cut     map[way]bool
-	still   map[way]bool // held up on client ports only
-	pieces  int          // maximal size of the pieces that streams are cut into; 0: unchanged
+	cut     map[direction]bool
+	stalled map[direction]bool // only on client ports
+	pieces  int                // maximum size of the pieces that streams are cut into; 0: unchanged
 	filters []Filter
 }
 
-// way is a direction between two nodes.
-type way struct{ from, to string }
+// direction is a direction between two nodes.
+type direction struct{ from, to string }
 
 // Filter drops or delays frames of the cluster bus.
 type Filter struct {
@@ -34,35 +34,35 @@ func (f *Filter) matches(from, to string, t bus.Type) bool {
 // Cut separates each node of one group from each node of the other, in both directions: bus, replication and migration.
 func (r *Rules) Cut(one, other []string) {
 	if r.cut == nil {
-		r.cut = map[way]bool{}
+		r.cut = map[direction]bool{}
 	}
 	for _, a := range one {
 		for _, b := range other {
 			if a != b {
-				r.cut[way{a, b}], r.cut[way{b, a}] = true, true
+				r.cut[direction{a, b}], r.cut[direction{b, a}] = true, true
 			}
 		}
 	}
 }
 
-// Still holds up the connections between two nodes on client ports, that is replication and migration, but not the bus.
+// Still stalls replication and MIGRATE connections between two nodes, but not the bus.
 func (r *Rules) Still(a, b string) {
-	if r.still == nil {
-		r.still = map[way]bool{}
+	if r.stalled == nil {
+		r.stalled = map[direction]bool{}
 	}
-	r.still[way{a, b}], r.still[way{b, a}] = true, true
+	r.stalled[direction{a, b}], r.stalled[direction{b, a}] = true, true
 }
 
-// Tear cuts everything that nodes send each other into pieces of at most so many bytes.
+// Tear splits all traffic between nodes into pieces of a maximum size.
 func (r *Rules) Tear(bytes int) { r.pieces = bytes }
 
-// Add adds a filter. If several delay a frame, the longest delay counts.
+// Add installs a filter. If several filters delay a frame, the longest delay applies.
 func (r *Rules) Add(f Filter) { r.filters = append(r.filters, f) }
 
 // Heal removes all rules.
 func (r *Rules) Heal() { *r = Rules{} }
 
-// Frame says whether a bus frame is dropped, and otherwise how long it is delayed.
+// Frame reports whether a bus frame is dropped, and otherwise how long it is delayed.
 func (r *Rules) Frame(from, to string, t bus.Type) (drop bool, delay time.Duration) {
 	for i := range r.filters {
 		if f := &r.filters[i]; f.matches(from, to, t) {
@@ -74,8 +74,8 @@ func (r *Rules) Frame(from, to string, t bus.Type) (drop bool, delay time.Durati
 
 // Holds reports whether everything from one node to another has to wait. Nothing is dropped, as on a real network,
 // where TCP retransmits once a partition heals: a node that waits for a reply on an old link then gets it.
-func (r *Rules) Holds(from, to string) bool { return r.cut[way{from, to}] }
+func (r *Rules) Holds(from, to string) bool { return r.cut[direction{from, to}] }
 
 // HoldsStream reports whether a connection from one node to the client port of another has to wait, in addition to
 // Holds.
-func (r *Rules) HoldsStream(from, to string) bool { return r.still[way{from, to}] }
+func (r *Rules) HoldsStream(from, to string) bool { return r.stalled[direction{from, to}] }

@@ -17,14 +17,14 @@ import (
 // else a test wants as the answer to PSYNC, and then the stream that the test writes. Port takes both kinds of
 // connections.
 
-// Answer is what a puppet answers to PSYNC.
+// Answer is a puppet's reply to PSYNC.
 type Answer struct {
 	// Pieces are sent one after the other, with a pause, so that the replica reads each on its own.
 	Pieces []string
-	// ID and Offset are those of the data that the replica has after the answer. Without an ID it gets no data.
+	// ID and Offset are the replica's replication id and offset after the answer. Without an ID it gets no data.
 	ID     string
 	Offset int64
-	// Continues means that the replica keeps its data, and Offset does not matter.
+	// Continues marks a partial resynchronization; Offset is ignored.
 	Continues bool
 }
 
@@ -45,7 +45,7 @@ type primary struct {
 	asked    Place
 }
 
-// errNoReplica is the error of Stream without a replica that reads it.
+// errNoReplica is returned by Stream if no replica is online.
 var errNoReplica = errors.New("no node replicates the puppet, or it has not acknowledged the data yet")
 
 // AnswerPSYNC sets the answer to further PSYNCs.
@@ -87,7 +87,7 @@ func (p *Puppet) HangUp() {
 	p.primary.replica, p.primary.online, p.primary.requests, p.primary.asked = nil, false, nil, Place{}
 }
 
-// Replication is what a puppet knows of its replica.
+// Replication is the state of a puppet's replica.
 type Replication struct {
 	ID       string   // the puppet's replication id
 	Offset   int64    // of the last byte of the stream
@@ -97,14 +97,14 @@ type Replication struct {
 	Asked    Place    // of the last PSYNC since then
 }
 
-// Place is where a replica wants to continue.
+// Place is the position in the stream that a PSYNC asks for.
 type Place struct {
 	Asked bool
 	Fresh bool // not in the puppet's stream, so that the replica needs a snapshot
 	Again int  // how many parts of the stream it wants again; -1: it does not begin with a whole part
 }
 
-// Replication returns what the puppet knows of its replica.
+// Replication returns the current state of the replica.
 func (p *Puppet) Replication() Replication {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -187,7 +187,7 @@ func (p *Puppet) answerReplica(link net.Conn, words []string) error {
 	return nil
 }
 
-// begin notes where the replica wants to continue, and what it has after the answer.
+// begin records the position that PSYNC asks for, and the replica's position after the answer.
 func (p *Puppet) begin(link net.Conn, answer *Answer, words []string) {
 	next, _ := strconv.ParseInt(words[2], 10, 64)
 	p.mutex.Lock()

@@ -76,7 +76,7 @@ func (p *Puppet) listen() error {
 	return nil
 }
 
-// Move closes its port and all links, and opens another port. Nobody is told.
+// Move closes its port and all links, and opens another port. It does not notify other nodes.
 func (p *Puppet) Move() error {
 	p.hangUp()
 	return p.listen()
@@ -88,7 +88,7 @@ func (p *Puppet) ID() string { return p.says.Sender }
 // Port is its bus port, which it also announces as its client port.
 func (p *Puppet) Port() int { return int(p.Says().BusPort) }
 
-// Says is the current header of its frames.
+// Says returns the current header of its frames.
 func (p *Puppet) Says() bus.Frame {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -118,7 +118,7 @@ func (p *Puppet) Follow(primary string, slots []wire.SlotRange, epoch uint64) {
 	p.Say(func(f *bus.Frame) { f.Primary, f.Flags = primary, bus.FlagReplica|bus.FlagMyself })
 }
 
-// Tell adds gossip about another node, in place of earlier gossip about it.
+// Tell adds gossip about another node, replacing earlier gossip about it.
 func (p *Puppet) Tell(g bus.Gossip) {
 	p.Forget(g.ID)
 	p.Say(func(f *bus.Frame) { f.Gossip = append(f.Gossip, g) })
@@ -138,7 +138,7 @@ func (p *Puppet) Vote(votes bool, late uint64) {
 	p.votes, p.late = votes, late
 }
 
-// Silence sets whether it ignores all frames. Send works all the same.
+// Silence sets whether it ignores all frames. Send still works.
 func (p *Puppet) Silence(silent bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

@@ -11,7 +11,7 @@ import (
 
 // A puppet also plays the target of MIGRATE. It answers each RESTORE as a test says, and keeps no keys.
 
-// Restore is what a puppet does about one RESTORE.
+// Restore says how a puppet answers one RESTORE.
 type Restore struct {
 	Reply string        // one line; "": it closes the connection
 	After time.Duration // the time before the reply
@@ -24,7 +24,7 @@ const restorePause = 50 * time.Millisecond
 
 // target is the state of a puppet that receives keys. Puppet.mutex guards it.
 type target struct {
-	answers        []Restore // to all RESTOREs, in their order; further ones get OK. nil: it is no target
+	answers        []Restore // to all RESTOREs, in their order; further ones get OK. nil: not a target
 	begun, settled int       // numbers of RESTOREs
 }
 
@@ -35,7 +35,7 @@ func (p *Puppet) AnswerRestore(r Restore) {
 	p.target.answers = append(p.target.answers, r)
 }
 
-// Restores returns how many RESTOREs the puppet has begun to read, and with how many it has finished.
+// Restores returns how many RESTOREs the puppet has started and finished.
 func (p *Puppet) Restores() (begun, settled int) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

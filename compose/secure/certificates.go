@@ -20,7 +20,7 @@ type Quality uint8
 const (
 	// Good is a valid certificate, signed by the kit's authority.
 	Good Quality = iota
-	// Expired ended yesterday.
+	// Expired is a certificate that expired yesterday.
 	Expired
 	// Foreign is signed by an unknown authority.
 	Foreign

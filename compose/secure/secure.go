@@ -1,5 +1,4 @@
-// Package secure secures the clusters that the suite starts, with certificates of an authority of their own and a
-// password.
+// Package secure adds TLS and a password to the clusters that the suite starts. It creates its own CA for each run.
 //
 //	secure.go        certificates and password as options for nodes, and as connection settings
 //	certificates.go  issues certificates, including invalid ones
@@ -20,7 +19,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 )
 
-// Means say what clusters are secured by.
+// Means selects TLS, a password or both.
 type Means struct {
 	TLS  bool // on all ports: clients, bus, replication and migration
 	Auth bool // the default user has a password
@@ -52,7 +51,7 @@ func (m Means) String() string {
 	return strings.Join(words, ",")
 }
 
-// Kit is what the clusters of a run share: an authority, certificates and a password.
+// Kit holds the CA, the certificates and the password that all clusters of a run share.
 type Kit struct {
 	Means
 
@@ -121,7 +120,7 @@ func (k *Kit) Close() error {
 	return os.RemoveAll(k.root)
 }
 
-// File is the path of a certificate made by Issue. That of the authority is called ca.
+// File is the path of a certificate made by Issue. The CA certificate is named "ca".
 func (k *Kit) File(name string) string { return filepath.Join(k.Dir, name+".crt") }
 
 // KeyFile is the path of its private key.
@@ -152,7 +151,7 @@ func (k *Kit) Access() access.Access {
 	return way
 }
 
-// Dials is the TLS configuration of a client with these certificates.
+// Dials returns the TLS configuration of a client with these certificates.
 func (k *Kit) Dials(shown ...tls.Certificate) *tls.Config {
 	config := &tls.Config{Certificates: shown}
 	if len(shown) > 0 { // sent even if the server does not list our authority

@@ -26,7 +26,7 @@ func AwaitPong(ctx context.Context, addr string, alive func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
 	defer notice(ctx, addr)()
-	var answered *unready // more helpful than a timeout
+	var answered *notReadyError // more helpful than a timeout
 	for {
 		if err := alive(); err != nil {
 			return err
@@ -36,7 +36,7 @@ func AwaitPong(ctx context.Context, addr string, alive func() error) error {
 			return nil
 		}
 		var foreign *wire.ProtocolError
-		var refused *refusal
+		var refused *refusalError
 		var known *access.Trouble
 		if errors.As(last, &foreign) || errors.As(last, &refused) || errors.As(last, &known) {
 			return last
@@ -64,15 +64,15 @@ func ping(ctx context.Context, addr string) error {
 	case refused != nil:
 		return refused
 	case !reply.IsError(): // a server that is loading or starting replies with an error
-		return &refusal{fmt.Sprintf("PING returned %s instead of PONG", reply.Brief())}
+		return &refusalError{fmt.Sprintf("PING returned %s instead of PONG", reply.Brief())}
 	}
-	return &unready{reply}
+	return &notReadyError{reply}
 }
 
-// unready is the error reply to PING of a server that is still starting.
-type unready struct{ reply wire.Value }
+// notReadyError is the error reply to PING of a server that is still starting.
+type notReadyError struct{ reply wire.Value }
 
-func (u *unready) Error() string { return "PING returned " + u.reply.Brief() }
+func (u *notReadyError) Error() string { return "PING returned " + u.reply.Brief() }
 
 // Ask sends one command on a new connection and returns the reply.
 func Ask(ctx context.Context, addr string, args ...string) (wire.Value, error) {
@@ -93,8 +93,8 @@ func Ask(ctx context.Context, addr string, args ...string) (wire.Value, error) {
 	return reply, err
 }
 
-// Unanswered adds advice to the timeout of a request that a server left unanswered although it answers PING, as early
-// versions of a server do with unknown commands. It returns other errors unchanged.
+// Unanswered adds advice to the error of a request that got no reply although the server answers PING. Early versions
+// of a server often ignore unknown commands. It returns other errors unchanged.
 func Unanswered(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || TimedOut(err) {
 		return fmt.Errorf(
@@ -104,16 +104,16 @@ func Unanswered(err error) error {
 	return err
 }
 
-// TimedOut reports whether an answer did not come in time.
+// TimedOut reports whether err is a timeout.
 func TimedOut(err error) bool {
 	var waited interface{ Timeout() bool }
 	return errors.As(err, &waited) && waited.Timeout()
 }
 
-// refusal is why a server cannot be tested with its current configuration.
-type refusal struct{ text string }
+// refusalError says why a server cannot be tested with its current configuration.
+type refusalError struct{ text string }
 
-func (r *refusal) Error() string { return r.text }
+func (r *refusalError) Error() string { return r.text }
 
 // Refusal returns an error if a reply shows that the node cannot be tested as configured: it needs a password or is not
 // in cluster mode. It recognizes Redis's error texts and similar ones.
@@ -122,11 +122,11 @@ func Refusal(addr string, reply wire.Value) error {
 	case !reply.IsError():
 		return nil
 	case strings.HasPrefix(reply.Text, "NOAUTH"):
-		return &refusal{fmt.Sprintf(
+		return &refusalError{fmt.Sprintf(
 			"the server at %s asks for a password: for a running server, set REDISCLI_AUTH, --askpass or --pass (and "+
 				"--user); a server that clusterspec starts must not set requirepass", addr)}
 	case strings.Contains(reply.Text, "cluster support disabled"):
-		return &refusal{fmt.Sprintf("the server at %s is not in cluster mode: start it with cluster-enabled yes", addr)}
+		return &refusalError{fmt.Sprintf("the server at %s is not in cluster mode: start it with cluster-enabled yes", addr)}
 	}
 	return nil
 }

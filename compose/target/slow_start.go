@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// noticeAfter is how long a node may stay silent before the user is told.
+// noticeAfter is how long a node may take to start before the user is notified.
 const noticeAfter = 3 * time.Second
 
 type noticeKey struct{}

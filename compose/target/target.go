@@ -40,8 +40,8 @@ type Topology struct {
 	// Neighbours says that the nodes must be able to connect to 127.0.0.1 of this machine, where a part of the harness
 	// listens. A target whose nodes cannot is *Unavailable.
 	Neighbours bool
-	// Front, if set, stands in front of the nodes: they announce its ports instead of their own, and Addr is the
-	// announced address. It implies Neighbours. A target whose nodes cannot announce other ports is *Unavailable.
+	// Front, if set, is a proxy for the nodes: they announce its ports instead of their own, and Addr is the announced
+	// address. It implies Neighbours. A target whose nodes cannot announce other ports is *Unavailable.
 	Front Front
 	// Files is a folder that the nodes must be able to read under the same path; empty: none.
 	Files string
@@ -160,7 +160,7 @@ type FileEditor interface {
 	WriteFile(name string, content []byte) error
 }
 
-// AbleNode is a node with all abilities.
+// AbleNode is a node that implements all optional abilities.
 type AbleNode interface {
 	Node
 	Killer
@@ -215,7 +215,7 @@ type Accessed interface {
 	Access() access.Access
 }
 
-// Reaching returns a context in which connections are made as the target requires.
+// Reaching returns a context with the target's TLS settings and password.
 func Reaching(ctx context.Context, t Target) context.Context {
 	if a, ok := t.(Accessed); ok {
 		return access.With(ctx, a.Access())

@@ -28,7 +28,7 @@ type Given interface {
 	Given() bool
 }
 
-// IsGiven reports whether the nodes were given the topology, so that nobody has to introduce them.
+// IsGiven reports whether the nodes were given the topology, so that they need no CLUSTER MEET.
 func IsGiven(c Cluster) bool {
 	g, ok := c.(Given)
 	return ok && g.Given()

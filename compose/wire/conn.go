@@ -68,7 +68,7 @@ func Dial(ctx context.Context, addr string) (*Conn, error) {
 }
 
 // Login authenticates, as Dial does; RESET undoes it. Traces do not show it. As in redis-cli, a server without a
-// password is no error.
+// password is not an error.
 func (c *Conn) Login(ctx context.Context) error {
 	command := c.way.Login()
 	if command == nil {
@@ -130,8 +130,8 @@ func (c *Conn) Do(ctx context.Context, args ...string) (Value, error) {
 	return replies[0], nil
 }
 
-// inWords adds an explanation to a connection error.
-func inWords(err error) error {
+// explainError adds the likely cause to a connection error.
+func explainError(err error) error {
 	switch {
 	case errors.Is(err, io.EOF):
 		return fmt.Errorf("the server closed the connection: %w", err)
@@ -175,7 +175,7 @@ func (c *Conn) Pipeline(ctx context.Context, commands ...[]string) ([]Value, err
 		}
 		c.record(Exchange{At: at, Node: c.addr, Request: args, Reply: reply, Err: err})
 		if err != nil {
-			return nil, c.failStream(fmt.Errorf("%s: %w", describe(args), inWords(err)))
+			return nil, c.failStream(fmt.Errorf("%s: %w", describe(args), explainError(err)))
 		}
 		replies = append(replies, reply)
 	}

@@ -2,8 +2,8 @@ package wire
 
 import "context"
 
-// A Lens translates between a client and its connection. On a cluster that belongs to somebody else, the suite puts its
-// keys under names of its own, and its clients need not know them. Each connection has its own lens.
+// A Lens rewrites the requests and replies of a connection. On a running cluster, the suite uses it to add a prefix to
+// the keys of scenarios. Each connection has its own lens.
 type Lens interface {
 	// Request returns what is sent instead of a command, and further commands to send after it in the same write, whose
 	// replies are dropped. An error means that nothing is sent.

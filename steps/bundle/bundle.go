@@ -19,7 +19,7 @@ import (
 
 // Bundle is the result of a scenario on one target, with its recording.
 type Bundle struct {
-	// Report has the run with this one target and case.
+	// Report has the run, with one target and one scenario.
 	Report *reports.Report
 	// Recording belongs to that run. Watched and Result belong to a second run with a proxy in every link. Without a
 	// second run they are nil, and Unwatched says why.

@@ -205,7 +205,7 @@ func TestFindings(t *testing.T) {
 		}},
 		// https://github.com/redis/redis/issues/3776: a migration was interrupted between its last steps. Each of the
 		// two nodes takes the other one for the owner.
-		{"clients are sent to and fro", "slots-unserved", Options{}, func() func() {
+		{"two nodes redirect to each other", "slots-unserved", Options{}, func() func() {
 			r.do(1, "CLUSTER", "SETSLOT", "5461", "NODE", r.ids[0])
 			return func() { r.do(1, "CLUSTER", "SETSLOT", "5461", "NODE", r.ids[1]) }
 		}},
@@ -236,7 +236,7 @@ func TestFindings(t *testing.T) {
 			r.do(3, "CLUSTER", "REPLICATE", r.ids[1])
 			return func() { r.do(3, "CLUSTER", "REPLICATE", r.ids[0]) }
 		}},
-		{"a replica stands still", "replica-behind node-unreachable", Options{Limits: lagging}, func() func() {
+		{"a replica stalls", "replica-behind node-unreachable", Options{Limits: lagging}, func() func() {
 			r.all("CONFIG", "SET", "cluster-node-timeout", "60000")
 			r.pause(6)
 			return func() { r.resume(6); r.all("CONFIG", "SET", "cluster-node-timeout", fmt.Sprint(nodeTimeout)) }
@@ -297,7 +297,7 @@ func TestFindings(t *testing.T) {
 			return func() { r.all("CONFIG", "SET", "maxmemory", "0"); r.do(0, "DEL", "{06S}") }
 		}},
 		// https://github.com/redis/redis/issues/11534: a backlog that holds a moment of the writes.
-		{"much is written, and all into one slot", "backlog-short uneven", Options{}, func() func() {
+		{"many writes go to one slot", "backlog-short uneven", Options{}, func() func() {
 			r.all("CONFIG", "SET", "repl-backlog-size", "16384")
 			for batch := range 12 {
 				args := []string{"MSET"}
@@ -308,7 +308,7 @@ func TestFindings(t *testing.T) {
 			}
 			return func() { r.all("CONFIG", "SET", "repl-backlog-size", "1048576") }
 		}},
-		{"a node reads its data", "node-loading",
+		{"a node loads its data", "node-loading",
 			Options{Accept: []string{"uneven", "backlog-short", "no-replica", "full-coverage", "state-fail",
 				"replica-cut-off", "bus-link-down"}}, func() func() {
 				r.do(5, "CLUSTER", "REPLICATE", r.ids[0]) // gets the 12,000 keys, which load slowly
@@ -330,7 +330,7 @@ func TestFindings(t *testing.T) {
 					r.do(5, "CLUSTER", "REPLICATE", r.ids[2])
 				}
 			}},
-		{"the bus port of a node is closed for those who come", "bus-link-down",
+		{"a node's bus port refuses connections", "bus-link-down",
 			Options{Accept: []string{"backlog-short"}}, func() func() {
 				r.all("CONFIG", "SET", "cluster-node-timeout", "60000")
 				r.do(6, "CONFIG", "SET", "cluster-announce-bus-port", "1")

@@ -53,8 +53,8 @@ type Shard struct {
 // pauses are the times between repeated checks, for findings that may disappear by themselves.
 var pauses = []time.Duration{500 * time.Millisecond, time.Second}
 
-// Check examines a cluster. It repeats the examination only for findings that may disappear by themselves. Connections
-// use the access of ctx.
+// Check examines a cluster. It repeats the check only for findings that may disappear by themselves. Connections use
+// the access of ctx.
 func Check(ctx context.Context, addrs []string, limit time.Duration, o Options) (*Report, error) {
 	began := time.Now()
 	facts, err := Look(ctx, addrs, limit)
@@ -85,7 +85,7 @@ func Check(ctx context.Context, addrs []string, limit time.Duration, o Options) 
 	return r, nil
 }
 
-// Judge applies the rules to the facts of one examination.
+// Judge applies the rules to the facts of one check.
 func Judge(f *Facts, o Options) *Report {
 	if o.Limits == (Limits{}) {
 		o.Limits = DefaultLimits()

@@ -120,11 +120,11 @@ func run(ctx context.Context, name string, command ...string) (*running, error) 
 	return c, nil
 }
 
-// running is a running program.
+// running is the process of a library's program.
 type running struct {
 	cmd      *exec.Cmd
 	requests io.WriteCloser
-	lines    chan []string // what it prints
+	lines    chan []string // its output, parsed by line
 	closed   chan struct{} // closed when lines is no longer read
 	stderr   bytes.Buffer  // its standard error; read it only after the end
 	ended    chan struct{} // closed when it has ended

@@ -16,7 +16,7 @@ const lowestPort = 1000
 // image matches an image with a tag or digest, or with a folder: redis:7.4, valkey/valkey.
 var image = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]*(:[0-9]+)?(/[a-z0-9._-]+)*([:@][A-Za-z0-9._:-]+)?$`)
 
-// Meant suggests the text form behind a misspelt one, or "". It is only shown to the user, never used as a target.
+// Meant returns the likely spelling of a mistyped target, or "". It is only shown to the user, never used as a target.
 func Meant(spec string) string {
 	spec = strings.TrimSpace(spec)
 	if _, isForm := formOf(spec); isForm {
@@ -24,14 +24,14 @@ func Meant(spec string) string {
 	}
 	if name, rest, found := strings.Cut(spec, "="); found && !strings.ContainsAny(name, " :") && rest != "" &&
 		!strings.Contains(rest, "=") {
-		if target := meantAlone(rest); target != "" {
+		if target := suggestWithoutPrefix(rest); target != "" {
 			return name + "=" + target
 		}
 	}
-	return meantAlone(spec)
+	return suggestWithoutPrefix(spec)
 }
 
-func meantAlone(spec string) string {
+func suggestWithoutPrefix(spec string) string {
 	first, _, several := strings.Cut(spec, " ")
 	_, notThere := exec.LookPath(first)
 	switch {
@@ -45,7 +45,7 @@ func meantAlone(spec string) string {
 	case spec == "redis" || spec == "valkey":
 		return spec + "-server"
 	}
-	if form := meantForm(spec); form != "" {
+	if form := suggestPrefix(spec); form != "" {
 		return form
 	}
 	switch {
@@ -70,8 +70,8 @@ func areAddresses(spec string) bool {
 	return true
 }
 
-// meantForm corrects the prefix of a spec: refrence, dokcer:redis:7.4, exec ./my-server.
-func meantForm(spec string) string {
+// suggestPrefix corrects the prefix of a spec: refrence, dokcer:redis:7.4, exec ./my-server.
+func suggestPrefix(spec string) string {
 	var words []string
 	for _, form := range Forms() {
 		words = append(words, strings.TrimSuffix(form.prefix, ":"))

@@ -101,12 +101,12 @@ func (t *Target) Describe(ctx context.Context) (target.Description, error) {
 func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cluster, error) {
 	h, err := t.tryHost(plain(ctx))
 	if err == nil && topology.MeetsNeighbours() {
-		err = h.apart
+		err = h.unreachable
 	}
 	if err != nil {
 		return nil, errors.Join(err, removeDir(topology.Dir))
 	}
-	if h.apart != nil || t.publish && !topology.MeetsNeighbours() {
+	if h.unreachable != nil || t.publish && !topology.MeetsNeighbours() {
 		h = nil
 	}
 	if h != nil {

@@ -20,7 +20,7 @@ import (
 
 // host is what the first container has found out.
 type host struct {
-	apart       error         // an *target.Unavailable with the reason if that network is not ours, or nil
+	unreachable error         // an *target.Unavailable with the reason if that network is not ours, or nil
 	answerLimit time.Duration // time limit for its first answer; 0 once it has answered
 	sharesFiles bool          // the engine sees our files
 	knowsDebug  bool          // the server has target.DebugOption
@@ -28,8 +28,8 @@ type host struct {
 
 // Time limits for a busy machine. They are only reached if the engine has another network.
 const (
-	hostLimit  = 20 * time.Second // until a running container answers
-	visitLimit = 5 * time.Second  // until it connects to us
+	hostLimit = 20 * time.Second // until a running container answers
+	meetLimit = 5 * time.Second  // until it connects to us
 )
 
 // tryHost tests the host's network unless that was done before. If ctx ends or a port is taken, the result stays open.
@@ -52,7 +52,7 @@ func (t *Target) tryHost(ctx context.Context) (*host, error) {
 		err = errSilent
 	}
 	if err != nil {
-		h.apart = &target.Unavailable{Reason: fmt.Sprintf(
+		h.unreachable = &target.Unavailable{Reason: fmt.Sprintf(
 			"simulated nodes and proxies need connections in both directions between this machine and containers in "+
 				"the host's network: %v", err)}
 	}
@@ -104,7 +104,7 @@ func (n *Node) reachesUs(ctx context.Context) error {
 	if reply.IsError() {
 		return fmt.Errorf("CLUSTER MEET returned %s", reply)
 	}
-	listener.(*net.TCPListener).SetDeadline(time.Now().Add(visitLimit))
+	listener.(*net.TCPListener).SetDeadline(time.Now().Add(meetLimit))
 	probeHost, err := listener.Accept()
 	if err != nil {
 		return fmt.Errorf("a node did not connect to %s after CLUSTER MEET: %w", at, err)

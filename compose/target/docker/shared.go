@@ -100,7 +100,7 @@ func (t *Target) enter(ctx context.Context, h *host, topology target.Topology) (
 			return t.openShared(ctx, h, topology)
 		})
 	}
-	return joined, t.sharedContainers.judge(ctx, err)
+	return joined, t.sharedContainers.disableOnFailure(ctx, err)
 }
 
 // share returns the container that all clusters may use, and calls open for the first.
@@ -117,8 +117,8 @@ func (s *sharedContainers) share(open func() (*sharedContainer, error)) (_ *shar
 	return s.shared, nil
 }
 
-// judge turns the failure of the very first container into errNotShared, for good.
-func (s *sharedContainers) judge(ctx context.Context, err error) error {
+// disableOnFailure disables shared containers and returns errNotShared if the very first one failed to start.
+func (s *sharedContainers) disableOnFailure(ctx context.Context, err error) error {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	switch {

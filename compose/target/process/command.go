@@ -24,8 +24,8 @@ type command struct {
 	uses  map[string]bool // placeholders that it contains
 	plain bool            // it had no placeholder, so {options} was added
 
-	atHome   atomic.Bool // the program only starts in the harness's working directory
-	staysPut bool        // never try that directory
+	needsWorkDir atomic.Bool // the program only starts in the harness's working directory
+	noWorkDir    bool        // never try that directory
 }
 
 var placeholder = regexp.MustCompile(`\{[a-z]+\}|\{topology\.[a-z]+\}`)
@@ -110,8 +110,10 @@ func (c *command) rewrites() bool {
 	return i > 0 && isRedis(c.words[i-1])
 }
 
-// wantsFolder reports whether a program that ended at once may need the harness's working directory.
-func (c *command) wantsFolder() bool { return !c.staysPut && !isRedis(c.words[0]) && !c.atHome.Load() }
+// mayNeedWorkDir reports whether a program that ended at once may need the harness's working directory.
+func (c *command) mayNeedWorkDir() bool {
+	return !c.noWorkDir && !isRedis(c.words[0]) && !c.needsWorkDir.Load()
+}
 
 // advice is a hint for the user whose program did not start, if it may not understand redis-server's options.
 func (c *command) advice() string {
@@ -125,7 +127,7 @@ func (c *command) advice() string {
 
 // expand returns the program's arguments for one node.
 func (c *command) expand(n *Node, options map[string]string) []string {
-	replace := strings.NewReplacer(append(n.told,
+	replace := strings.NewReplacer(append(n.topologyArgs,
 		"{port}", strconv.Itoa(n.port.Number),
 		"{busport}", strconv.Itoa(n.port.Bus()),
 		"{dir}", n.dir,
@@ -151,7 +153,7 @@ func (c *command) expand(n *Node, options map[string]string) []string {
 // takesOptions reports whether the program can be given any of redis-server's options.
 func (c *command) takesOptions() bool { return c.uses["{options}"] || c.uses["{conf}"] }
 
-// choosesBus reports whether the program can be told its bus port.
+// choosesBus reports whether the program can be topologyArgs its bus port.
 func (c *command) choosesBus() bool {
 	return c.uses["{busport}"] || c.takesOptions()
 }

@@ -21,8 +21,8 @@ import (
 // pollInterval is the interval for checking what the system does not report by itself.
 const pollInterval = time.Millisecond
 
-// everybodys are the permissions of files that a server in a container may write as another user.
-const everybodys = 0o666
+// worldWritable lets a server in a container write a file as any user.
+const worldWritable = 0o666
 
 // Node is one process and its place in the cluster, which stays after a kill. It implements all abilities.
 type Node struct {
@@ -34,7 +34,7 @@ type Node struct {
 	options map[string]string // redis.conf settings, except for the port
 	late    map[string]string // options to be set by CONFIG SET after each start
 
-	told []string // placeholders for the topology and their values, if the program is given one
+	topologyArgs []string // placeholders for the topology and their values, if the program is given one
 
 	front        target.Front // nil: clients use the node's own ports
 	busElsewhere bool         // its bus port is not BusPortOffset above the client port
@@ -183,7 +183,7 @@ func (n *Node) WriteFile(name string, content []byte) error {
 	if err := n.cluster.host.Remove(file); err != nil {
 		return err
 	}
-	return errors.Join(os.WriteFile(file, content, everybodys), os.Chmod(file, everybodys))
+	return errors.Join(os.WriteFile(file, content, worldWritable), os.Chmod(file, worldWritable))
 }
 
 func (n *Node) logFile() string  { return filepath.Join(n.cluster.dir, n.name+".log") }
@@ -208,7 +208,7 @@ func (n *Node) startAnywhere(ctx context.Context) error {
 	}
 }
 
-// reserve reserves a port before the node starts, so that others can be told.
+// reserve reserves a port before the node starts, so that other nodes can be given its address.
 func (n *Node) reserve() (err error) {
 	if n.port, err = target.ReservePort(); err != nil {
 		return err
@@ -223,13 +223,13 @@ func (n *Node) reserve() (err error) {
 
 // sendTopology passes the topology to the program.
 func (n *Node) sendTopology(plan target.Plan, own target.Place) error {
-	n.told = []string{"{nodes}", plan.Nodes(), "{slots}", own.Ranges()}
+	n.topologyArgs = []string{"{nodes}", plan.Nodes(), "{slots}", own.Ranges()}
 	for name, form := range n.command.planFiles() {
 		file, err := plan.Write(n.cluster.dir, form, n.name)
 		if err != nil {
 			return err
 		}
-		n.told = append(n.told, name, file)
+		n.topologyArgs = append(n.topologyArgs, name, file)
 	}
 	return nil
 }
@@ -275,10 +275,10 @@ func (n *Node) start(ctx context.Context) error {
 	}
 	args := append([]string{n.program}, n.command.expand(n, options)...)
 	err := n.startIn(ctx, n.dir, args)
-	if ended := (*target.EndedError)(nil); errors.As(err, &ended) && n.command.wantsFolder() {
+	if ended := (*target.EndedError)(nil); errors.As(err, &ended) && n.command.mayNeedWorkDir() {
 		os.Remove(n.logFile()) // the output of the failed attempt would appear twice
 		if err = n.startIn(ctx, "", args); err == nil {
-			n.command.atHome.Store(true)
+			n.command.needsWorkDir.Store(true)
 		}
 	}
 	if err == nil {
@@ -297,19 +297,19 @@ func (n *Node) start(ctx context.Context) error {
 // makeFile creates an empty file that every user may write, since a server in a container may run as any, unless the
 // file exists.
 func makeFile(path string) error {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL, everybodys)
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL, worldWritable)
 	if errors.Is(err, os.ErrExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(file.Close(), os.Chmod(path, everybodys))
+	return errors.Join(file.Close(), os.Chmod(path, worldWritable))
 }
 
 // startIn starts the process in a folder, or in the harness's working directory if the program is known to need that.
 func (n *Node) startIn(ctx context.Context, dir string, args []string) error {
-	if n.command.atHome.Load() {
+	if n.command.needsWorkDir.Load() {
 		dir = ""
 	}
 	running, err := n.cluster.host.Start(args, dir, n.logFile())

@@ -39,7 +39,7 @@ type Target struct {
 	command *command
 
 	asking     sync.Once
-	needsDebug bool // the program has to be told to allow DEBUG
+	needsDebug bool // the program needs an option to allow DEBUG
 }
 
 // New makes the target of a command line, the part of spec after "exec:".
@@ -136,7 +136,7 @@ func (t *Target) start(
 		return nil, err
 	}
 	c := &Cluster{dir: dir, host: NewHost()}
-	return c.started(ctx, t.command, program, options, topology)
+	return c.startOrClose(ctx, t.command, program, options, topology)
 }
 
 // StartOn starts a program that takes redis-server's arguments on another host, and closes the host with the cluster.
@@ -144,16 +144,16 @@ func (t *Target) start(
 func StartOn(
 	ctx context.Context, h Host, program []string, options map[string]string, topology target.Topology,
 ) (target.Cluster, error) {
-	command := &command{words: append(program, "{options}"), uses: map[string]bool{"{options}": true}, staysPut: true}
+	command := &command{words: append(program, "{options}"), uses: map[string]bool{"{options}": true}, noWorkDir: true}
 	c := &Cluster{dir: topology.Dir, host: h}
 	if err := h.MakeFolder(c.dir); err != nil { // the logs are there
 		return nil, errors.Join(err, c.Close())
 	}
-	return c.started(ctx, command, program[0], target.Merge(target.NodeOptions(), options), topology)
+	return c.startOrClose(ctx, command, program[0], target.Merge(target.NodeOptions(), options), topology)
 }
 
-// started starts the nodes of a cluster. If that fails, it closes the cluster.
-func (c *Cluster) started(
+// startOrClose starts the nodes of a cluster. If that fails, it closes the cluster.
+func (c *Cluster) startOrClose(
 	ctx context.Context, command *command, program string, standard map[string]string, topology target.Topology,
 ) (target.Cluster, error) {
 	if err := c.start(ctx, command, program, standard, topology); err != nil {
@@ -181,7 +181,7 @@ func (c *Cluster) start(
 	}
 	start := func(n *Node) error { return n.startAnywhere(ctx) }
 	if command.isGiven() {
-		if err := c.tell(topology.Parts); err != nil {
+		if err := c.giveTopology(topology.Parts); err != nil {
 			return err
 		}
 		start = func(n *Node) error { return n.startHere(ctx) }
@@ -204,8 +204,8 @@ func (c *Cluster) startAgain(ctx context.Context) bool {
 	return len(down) < len(c.nodes) && target.AtOnce(down, func(n *Node) error { return n.startHere(ctx) }) == nil
 }
 
-// tell gives all nodes the topology.
-func (c *Cluster) tell(parts []target.Part) error {
+// giveTopology passes the addresses and slots of the cluster to each node.
+func (c *Cluster) giveTopology(parts []target.Part) error {
 	c.given = len(parts) > 0
 	for _, n := range c.nodes {
 		if err := n.reserve(); err != nil {

@@ -29,7 +29,7 @@ type ballot struct {
 	epoch uint64
 }
 
-// Add adds a frame.
+// Add records a frame. If the log is full, it replaces the oldest one.
 func (l *Log) Add(s Seen) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()

@@ -43,8 +43,8 @@ func (h *Host) Start(args []string, dir, logFile string) (process.Process, error
 
 // MakeFolder implements process.Host. The server may run as any user of the container.
 func (h *Host) MakeFolder(path string) error {
-	const everybodys = 0o777
-	return errors.Join(os.MkdirAll(path, everybodys), os.Chmod(path, everybodys)) // whatever the umask
+	const worldWritable = 0o777
+	return errors.Join(os.MkdirAll(path, worldWritable), os.Chmod(path, worldWritable)) // whatever the umask
 }
 
 // Remove implements process.Host.

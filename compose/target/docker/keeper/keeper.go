@@ -21,8 +21,8 @@ import (
 // Variable is the environment variable with the path of the socket.
 const Variable = "CLUSTERSPEC_KEEPER"
 
-// visitLimit is how long the keeper waits for its harness, which may have ended.
-const visitLimit = time.Minute
+// acceptLimit is how long the keeper waits for its harness, which may have ended.
+const acceptLimit = time.Minute
 
 func init() {
 	socket := os.Getenv(Variable)
@@ -42,11 +42,11 @@ func serve(socket string) error {
 	if err != nil {
 		return err
 	}
-	const everybodys = 0o666 // the harness may be another user; the socket's folder is closed to others
-	if err := os.Chmod(socket, everybodys); err != nil {
+	const worldWritable = 0o666 // the harness may be another user; the socket's folder is closed to others
+	if err := os.Chmod(socket, worldWritable); err != nil {
 		return err
 	}
-	listener.(*net.UnixListener).SetDeadline(time.Now().Add(visitLimit))
+	listener.(*net.UnixListener).SetDeadline(time.Now().Add(acceptLimit))
 	harness, err := listener.Accept()
 	if err != nil {
 		return err
