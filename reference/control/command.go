@@ -61,7 +61,8 @@ func CommandWith(version string, connect Connect) *cobra.Command {
 Operations are recorded in a journal before a node is changed. After an interruption the controller checks the nodes and continues.
 Several controllers (--peers) share the journal; if one fails, another takes over.`,
 		Example: `  clusterspec control --cluster 127.0.0.1:7100
-  clusterspec control --id 1 --dir /var/lib/control --listen :7070 --raft :7071 --peers 1=host1:7071,2=host2:7071,3=host3:7071 --token-file tokens --cluster host1:7000`,
+  clusterspec control --id 1 --dir /var/lib/control --listen :7070 --raft :7071 \
+    --peers 1=host1:7071,2=host2:7071,3=host3:7071 --token-file tokens --cluster host1:7000`,
 		// an error returned here counts as a wrong command line, not as a failed controller
 		Args: func(cmd *cobra.Command, args []string) (err error) {
 			if len(args) > 0 && isAddress(args[0]) {
