@@ -1,4 +1,4 @@
-// Package usage suggests a correction for a misspelt command line.
+// Package usage formats help texts, and suggests a correction for a misspelt command line.
 package usage
 
 import (

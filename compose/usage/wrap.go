@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 // Columns is the width of help texts.
@@ -25,6 +26,11 @@ func wrapDescriptions(cmd *cobra.Command) {
 		lines[i] = wrap(line)
 	}
 	cmd.Long = strings.Join(lines, "\n")
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if flag.Value.Type() == "stringSlice" { // a long list of defaults can only be wrapped at spaces
+			flag.DefValue = strings.ReplaceAll(flag.DefValue, ",", ", ")
+		}
+	})
 	for _, below := range cmd.Commands() {
 		wrapDescriptions(below)
 	}
