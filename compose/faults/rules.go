@@ -15,7 +15,7 @@ type Rules struct {
 	filters []Filter
 }
 
-// direction is a direction between two nodes.
+// direction is the traffic from one node to another.
 type direction struct{ from, to string }
 
 // Filter drops or delays frames of the cluster bus.

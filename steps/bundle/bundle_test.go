@@ -52,7 +52,7 @@ func TestBundleOfAScenario(t *testing.T) {
 		"explain.txt":              "redirection/moved/3 · MUST",
 		"wire.log":                 "client -> ",
 		"bus.log":                  "pong",
-		"client.sh":                "# came: error",
+		"client.sh":                "# reply: error",
 		"reproduce.sh":             "clusterspec run --target redis-server --id redirection/moved/3 --seed 7",
 		"reproduce_test.go":        `IDs: []string{"redirection/moved/3"}, Seed: 7`,
 		"report.json":              `"schema": "clusterspec.report/1"`,

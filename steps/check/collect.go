@@ -87,7 +87,8 @@ func (l *collector) unaskedNodes() []wire.NodeLine {
 	var unasked []wire.NodeLine
 	for _, n := range l.nodes {
 		for _, line := range n.View {
-			if !l.asked[line.ID] && len(addressesOf(line)) > 0 && !line.HasFlag("handshake") && !line.HasFlag("noaddr") {
+			if !l.asked[line.ID] && len(addressesOf(line)) > 0 &&
+				!line.HasFlag("handshake") && !line.HasFlag("noaddr") {
 				l.asked[line.ID] = true
 				unasked = append(unasked, line)
 			}

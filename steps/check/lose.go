@@ -105,7 +105,7 @@ func (p *clusterView) placeNamed(of string) (in func(*member) bool, nodes []stri
 	return in, nodes, nil
 }
 
-// gap describes a shard that loses its primary. survivors are the replicas that are left. after is how long the shard is
+// gap describes a shard that loses its primary. survivors are its remaining replicas. after is how long the shard is
 // without a primary in the simulation; 0: unknown, negative: it does not recover.
 func (l *Loss) gap(s *shard, survivors []*member, shards int, after time.Duration) Gap {
 	gap := Gap{Primary: s.primary.Addr, Slots: s.primary.SlotCount()}

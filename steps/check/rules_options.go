@@ -54,8 +54,8 @@ func (m *member) version() string {
 	return server + " " + version
 }
 
-// perNodeOptions lists options that differ between nodes by nature, or that repeat another one. A name that ends in a dash
-// is a prefix.
+// perNodeOptions lists options that differ between nodes by nature, or that duplicate another option. A name that ends
+// in a dash is a prefix.
 var perNodeOptions = []string{
 	"port", "tls-port", "cluster-port", "bind", "bind-source-addr", "dir", "logfile", "pidfile", "unixsocket",
 	"dbfilename", "appendfilename", "appenddirname", "aclfile", "cluster-config-file",
@@ -144,7 +144,7 @@ func isOlderName(name string, values map[string]map[string][]*member) bool {
 	return false
 }
 
-// nodeTimeoutShort compares the node timeout with the longest orElse delays of each node.
+// nodeTimeoutShort compares the node timeout with the longest known delays of each node.
 func nodeTimeoutShort(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
 		millis := numberIn(m.option("cluster-node-timeout"))

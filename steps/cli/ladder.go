@@ -39,7 +39,7 @@ func Ladder(version string) *cobra.Command {
 		Long: "Show which rung of the ladder a server has reached, what to build next, and its first failure.\n\n" +
 			"Tests the rungs in order, and stops at the first multi-node rung that fails. With --watch it repeats " +
 			"whenever the program changes, starting with the last failure.\n\n" +
-			"Exit codes: 0 top rung reached; 1 a failure or missing command; 3 the server did not start; 4 failed " +
+			"Exit codes: 0 top rung reached; 1 a failure or missing command; 3 the server did not start; 4 wrong " +
 			"command line.",
 		Example: "  clusterspec ladder --target 'exec:./my-server --port {port}' --watch\n  clusterspec ladder " +
 			"--target 'exec:./my-server --port {port} --peers {nodes} --slots {slots}'",

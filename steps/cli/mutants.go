@@ -54,8 +54,8 @@ func (f *mutantFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.checkout, "checkout", ".", "with --mutants: folder with clusterspec's source")
 }
 
-// maxSavedScenarios is how many scenarios are saved for each mutant. The next run tries those first, and then all that have
-// ever noticed a deliberate error.
+// maxSavedScenarios is how many scenarios are saved for each mutant. The next run tries those first, and then all that
+// have ever caught a deliberate error.
 const maxSavedScenarios = 40
 
 // mutantsAtOnce is how many mutants are tested at the same time, unless --parallel says otherwise. Their scenarios

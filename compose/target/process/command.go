@@ -153,7 +153,7 @@ func (c *command) expand(n *Node, options map[string]string) []string {
 // takesOptions reports whether the program can be given any of redis-server's options.
 func (c *command) takesOptions() bool { return c.uses["{options}"] || c.uses["{conf}"] }
 
-// choosesBus reports whether the program can be topologyArgs its bus port.
+// choosesBus reports whether the program can be given its bus port.
 func (c *command) choosesBus() bool {
 	return c.uses["{busport}"] || c.takesOptions()
 }

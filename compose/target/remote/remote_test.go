@@ -88,7 +88,7 @@ func TestTooFewNodes(t *testing.T) {
 	}
 	_, err = r.Start(ctx, target.Topology{Nodes: 2})
 	if unavailable := (*target.Unavailable)(nil); !errors.As(err, &unavailable) ||
-		!strings.Contains(err.Error(), "has 1 nodes, 2 are needed") {
+		!strings.Contains(err.Error(), "has 1 nodes, but 2 are needed") {
 		t.Errorf("got %v", err)
 	}
 }
