@@ -119,7 +119,7 @@ func (a Access) diagnose(ctx context.Context, addr string, err error) string {
 				"certificate, or --insecure to skip verification", addr, by)
 	case errors.As(err, &name):
 		return fmt.Sprintf(
-			"the certificate of %s is for another name (%v): add --sni NAME, or add --cacert FILE to trust every " +
+			"the certificate of %s is for another name (%v): add --sni NAME, or add --cacert FILE to trust every "+
 				"certificate of its CA", addr, err)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return fmt.Sprintf(
