@@ -52,7 +52,7 @@ func TestBundleOfAScenario(t *testing.T) {
 		"explain.txt":              "redirection/moved/3 · MUST",
 		"wire.log":                 "client -> ",
 		"bus.log":                  "pong",
-		"client.sh":                "# came: error",
+		"client.sh":                "# reply: error",
 		"reproduce.sh":             "clusterspec run --target redis-server --id redirection/moved/3 --seed 7",
 		"reproduce_test.go":        `IDs: []string{"redirection/moved/3"}, Seed: 7`,
 		"report.json":              `"schema": "clusterspec.report/1"`,
@@ -80,8 +80,8 @@ func TestBundleOfAScenario(t *testing.T) {
 	}
 }
 
-// TestClientScriptSendsWhatWasSent expects that all bytes pass through the shell and redis-cli unchanged, and that ids
-// and addresses are replaced.
+// TestClientScript expects that all bytes pass through the shell and redis-cli unchanged, and that ids and addresses
+// are replaced.
 func TestClientScript(t *testing.T) {
 	c, err := redisServer(t).Start(t.Context(), target.Topology{Nodes: 1})
 	if err != nil {

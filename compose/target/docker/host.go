@@ -20,7 +20,7 @@ import (
 
 // host is what the first container has found out.
 type host struct {
-	apart       error         // an *target.Unavailable with the reason if that network is not ours, or nil
+	unreachable error         // an *target.Unavailable with the reason if that network is not ours, or nil
 	answerLimit time.Duration // time limit for its first answer; 0 once it has answered
 	sharesFiles bool          // the engine sees our files
 	knowsDebug  bool          // the server has target.DebugOption
@@ -28,8 +28,8 @@ type host struct {
 
 // Time limits for a busy machine. They are only reached if the engine has another network.
 const (
-	hostLimit  = 20 * time.Second // until a running container answers
-	visitLimit = 5 * time.Second  // until it connects to us
+	hostLimit = 20 * time.Second // until a running container answers
+	meetLimit = 5 * time.Second  // until it connects to us
 )
 
 // tryHost tests the host's network unless that was done before. If ctx ends or a port is taken, the result stays open.
@@ -52,16 +52,16 @@ func (t *Target) tryHost(ctx context.Context) (*host, error) {
 		err = errSilent
 	}
 	if err != nil {
-		h.apart = &target.Unavailable{Reason: fmt.Sprintf(
-			"containers in the host's network do not reach this machine, or it does not reach them, "+
-				"which nodes need that meet a puppet or a proxy: %v", err)}
+		h.unreachable = &target.Unavailable{Reason: fmt.Sprintf(
+			"simulated nodes and proxies need connections in both directions between this machine and containers in "+
+				"the host's network: %v", err)}
 	}
 	h.answerLimit = 0
 	t.host = h
 	return h, nil
 }
 
-var errSilent = fmt.Errorf("one that runs did not answer on 127.0.0.1 within %v", hostLimit)
+var errSilent = fmt.Errorf("a running container did not answer on 127.0.0.1 within %v", hostLimit)
 
 // awaitPong waits until a running node answers.
 func (c *Cluster) awaitPong(ctx context.Context, addr string, alive func() error) error {
@@ -102,12 +102,12 @@ func (n *Node) reachesUs(ctx context.Context) error {
 		return err
 	}
 	if reply.IsError() {
-		return fmt.Errorf("CLUSTER MEET was answered by %s", reply)
+		return fmt.Errorf("CLUSTER MEET returned %s", reply)
 	}
-	listener.(*net.TCPListener).SetDeadline(time.Now().Add(visitLimit))
+	listener.(*net.TCPListener).SetDeadline(time.Now().Add(meetLimit))
 	probeHost, err := listener.Accept()
 	if err != nil {
-		return fmt.Errorf("a node that was told to meet %s did not come: %w", at, err)
+		return fmt.Errorf("a node did not connect to %s after CLUSTER MEET: %w", at, err)
 	}
 	return probeHost.Close()
 }

@@ -24,8 +24,8 @@ type command struct {
 	uses  map[string]bool // placeholders that it contains
 	plain bool            // it had no placeholder, so {options} was added
 
-	atHome   atomic.Bool // the program only starts in the harness's working directory
-	staysPut bool        // never try that directory
+	needsWorkDir atomic.Bool // the program only starts in the harness's working directory
+	noWorkDir    bool        // never try that directory
 }
 
 var placeholder = regexp.MustCompile(`\{[a-z]+\}|\{topology\.[a-z]+\}`)
@@ -43,7 +43,7 @@ func parseCommand(line string) (*command, error) {
 		return nil, err
 	}
 	if len(words) == 0 {
-		return nil, errors.New("no program is named")
+		return nil, errors.New("the program name is missing")
 	}
 	c := &command{words: words, uses: make(map[string]bool)}
 	for i := range words[1:] {
@@ -55,7 +55,7 @@ func parseCommand(line string) (*command, error) {
 				return nil, fmt.Errorf("unknown placeholder %s (known: %s)", name, strings.Join(known, " "))
 			}
 			if name == "{options}" && word != name {
-				return nil, fmt.Errorf("{options} must be a word of its own, not part of %q", word)
+				return nil, fmt.Errorf("{options} must be a separate argument, not part of %q", word)
 			}
 			c.uses[name] = true
 		}
@@ -110,22 +110,24 @@ func (c *command) rewrites() bool {
 	return i > 0 && isRedis(c.words[i-1])
 }
 
-// wantsFolder reports whether a program that ended at once may need the harness's working directory.
-func (c *command) wantsFolder() bool { return !c.staysPut && !isRedis(c.words[0]) && !c.atHome.Load() }
+// mayNeedWorkDir reports whether a program that ended at once may need the harness's working directory.
+func (c *command) mayNeedWorkDir() bool {
+	return !c.noWorkDir && !isRedis(c.words[0]) && !c.needsWorkDir.Load()
+}
 
 // advice is a hint for the user whose program did not start, if it may not understand redis-server's options.
 func (c *command) advice() string {
 	if !c.plain || isRedis(c.words[0]) {
 		return ""
 	}
-	return "\nThese are redis-server's options. A program that takes others is told the port and the rest by " +
-		"placeholders: " +
+	return "\n" +
+		"These are redis-server's options. If your program takes other options, use placeholders: " +
 		"'exec:" + c.words[0] + " --port {port} --dir {dir} --node-timeout {timeout}'"
 }
 
 // expand returns the program's arguments for one node.
 func (c *command) expand(n *Node, options map[string]string) []string {
-	replace := strings.NewReplacer(append(n.told,
+	replace := strings.NewReplacer(append(n.topologyArgs,
 		"{port}", strconv.Itoa(n.port.Number),
 		"{busport}", strconv.Itoa(n.port.Bus()),
 		"{dir}", n.dir,
@@ -151,7 +153,7 @@ func (c *command) expand(n *Node, options map[string]string) []string {
 // takesOptions reports whether the program can be given any of redis-server's options.
 func (c *command) takesOptions() bool { return c.uses["{options}"] || c.uses["{conf}"] }
 
-// choosesBus reports whether the program can be told its bus port.
+// choosesBus reports whether the program can be given its bus port.
 func (c *command) choosesBus() bool {
 	return c.uses["{busport}"] || c.takesOptions()
 }
@@ -161,8 +163,8 @@ func (c *command) securable() error {
 	if c.takesOptions() || c.uses["{cert}"] {
 		return nil
 	}
-	return &target.Unavailable{Reason: "the program is not told of any certificate: use {options} or {conf}, or " +
-		"{cert} {key} {cacert} in its command line"}
+	return &target.Unavailable{Reason: "cannot pass certificates to the program: use {options} or {conf}, or {cert} " +
+		"{key} {cacert} in its command line"}
 }
 
 // isGiven reports whether the program is given the topology.
