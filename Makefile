@@ -45,7 +45,7 @@ publish-bench: ## update the benchmark in reports/published and docs/bench.png; 
 	.ci/publish-bench $(ARGS)
 
 speed: ## compare the reference with redis-server, and list the goals it reaches (docs/speed.md)
-	$(GO) run ./bench/speed $(ARGS)
+	$(GO) run $(if $(ARGS),./bench/speed $(ARGS),. bench --goals --out $(OUT)/goals $(TARGETS))
 	$(GO) test -run '^$$' -bench AgainstGoRedis ./reference/slot | grep x-faster
 	$(GO) test -run 'DoesNotAllocate|MemoryPerKey' -v ./reference/command ./reference/keyspace | grep -E '^(ok|---|FAIL)|bytes a key'
 

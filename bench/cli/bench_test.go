@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/clusterspec/clusterspec/bench/duet"
+	"github.com/clusterspec/clusterspec/bench/gate"
 	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/measure"
 	"github.com/clusterspec/clusterspec/bench/result"
@@ -29,17 +30,21 @@ func projectGates(t *testing.T) []byte {
 // An invalid command line is refused before anything starts.
 func TestUsage(t *testing.T) {
 	for want, args := range map[string][]string{
-		"unknown form":    {"--target", "redis"},
-		"unknown flag":    {"--speed", "1"},
-		"unknown command": {"redis-server"},
-		"too short":       {"--duration", "1s"},
-		"pipeline of 0":   {"--pipeline", "1,0"},
-		"unknown part":    {"--part", "speed"},
-		"unknown figures": {"--figures", "speed"},
-		"nowhere.yaml":    {"--gates", "nowhere.yaml"},
-		"reading a plan":  {"worker", "nowhere.yaml"},
-		"worker's report": {"merge", "nowhere.json"},
-		"benchmark resul": {"page", "nowhere.json"},
+		"unknown form":          {"--target", "redis"},
+		"unknown flag":          {"--speed", "1"},
+		"unknown command":       {"redis-server"},
+		"too short":             {"--duration", "1s"},
+		"pipeline of 0":         {"--pipeline", "1,0"},
+		"unknown part":          {"--part", "speed"},
+		"unknown figures":       {"--figures", "speed"},
+		"matches no series":     {"--only", "nothing"},
+		"--only: error parsing": {"--only", "("},
+		"nothing to measure":    {"--goals", "--part", "growth"},
+		"goal \"GET throughput": {"--goals", "--target", "redis-server"},
+		"nowhere.yaml":          {"--gates", "nowhere.yaml"},
+		"reading a plan":        {"worker", "nowhere.yaml"},
+		"worker's report":       {"merge", "nowhere.json"},
+		"benchmark resul":       {"page", "nowhere.json"},
 	} {
 		cmd := Command("test", Reference{}, projectGates(t))
 		cmd.SetArgs(args)
@@ -111,7 +116,7 @@ func TestGateCommand(t *testing.T) {
 			t.Errorf("%v: %v, want %s", args, err, want)
 		}
 	}
-	past, err := readGates("", projectGates(t))
+	past, err := readGates("", projectGates(t), gate.Parse)
 	if err != nil || len(past) == 0 {
 		t.Errorf("%v", err)
 	}

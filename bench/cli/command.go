@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/clusterspec/clusterspec/bench/figures"
+	"github.com/clusterspec/clusterspec/bench/gate"
 	"github.com/clusterspec/clusterspec/bench/growth"
 	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/measure"
@@ -31,8 +32,9 @@ type Reference struct {
 
 // Command is `clusterspec bench`. The version is recorded in results. gatesYAML are the default gates of `bench gate`.
 func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
-	o, out, gates := measure.DefaultOptions(), "", ""
+	o, out, noReport := measure.DefaultOptions(), "", false
 	var connect connection
+	var chosen selection
 	o.Suite, o.Figures.SlotOf, o.Growth.Simulate = version, own.SlotOf, own.SimulateBus
 	cmd := &cobra.Command{
 		Use:   "bench",
@@ -50,23 +52,25 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 			"smaller differences than that, or than 3 %, are inconclusive. Ctrl-C stops the run and keeps the results " +
 			"so far.",
 		Example: "  clusterspec bench\n  clusterspec bench --target redis-server --target docker:valkey/valkey:8 " +
-			"--part serving --duration 60s",
+			"--part serving --duration 60s\n  clusterspec bench --goals --only '^get-|moved'",
 		Args: func(cmd *cobra.Command, args []string) (err error) {
 			if o.Ways, err = connect.ways(); err != nil {
 				return err
 			}
-			if err := checkUsage(cmd, args, o); err != nil || gates == "" {
+			if chosen.goals && !cmd.Flags().Changed("target") {
+				o.Targets = goalTargets
+			}
+			if err := checkUsage(cmd, args, o); err != nil {
 				return err
 			}
-			o.Gates, err = gatesOn(gates, o.Targets)
-			return err
+			return chosen.apply(&o, gatesYAML, cmd.Flags().Changed("figures"))
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Command = commandLine()
-			if !cmd.Flags().Changed("target") && gates == "" {
+			if !cmd.Flags().Changed("target") && len(o.Gates) == 0 && !chosen.goals {
 				o.Targets = present(cmd.Context(), o.Targets, cmd.ErrOrStderr())
 			}
-			return runCommand(cmd, o, out)
+			return runCommand(cmd, o, out, noReport)
 		},
 	}
 	flags := cmd.Flags()
@@ -88,6 +92,8 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 		"serving: distribution of the keys: "+load.DistributionUniform+" or "+load.DistributionZipfian)
 	flags.BoolVar(&s.Sweep, "sweep", s.Sweep, "serving: measure latency at several rates")
 	flags.StringSliceVar(&o.Figures.Groups, "figures", o.Figures.Groups, "figures: groups to measure")
+	flags.DurationVar(&o.Figures.Duration, "figure-duration", figures.DefaultDuration,
+		"figures: measuring time of each command group, shared by all targets")
 	c := &o.Change
 	flags.Float64Var(&c.RatePerSecond, "rate", c.RatePerSecond, "change: requests a second")
 	flags.DurationVar(&c.NodeTimeout, "node-timeout", c.NodeTimeout, "change: cluster-node-timeout")
@@ -98,12 +104,12 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 	flags.IntSliceVar(&w.Connections, "grow-connections", w.Connections, "growth: numbers of connections")
 	flags.IntSliceVar(&w.SimulatedNodes, "grow-simulated", w.SimulatedNodes,
 		"growth: sizes of clusters in the reference's simulator")
-	flags.StringVar(&gates, "gates", "",
-		"file of gates to check; the verdicts are in the result (clusterspec bench gate also returns an exit code)")
+	chosen.add(flags)
 	flags.BoolVar(&o.Destructive, "destructive", false,
 		"allow writing to a running cluster (addr:...)")
 	connect.add(flags)
 	flags.StringVar(&out, "out", defaultOut, "folder for the result")
+	flags.BoolVar(&noReport, "no-report", false, "print the results and write no files")
 	cmd.AddCommand(gateCommand(version, own, gatesYAML), diffCommand(), pageCommand(), workerCommand(version),
 		mergeCommand())
 	return cmd
@@ -150,7 +156,7 @@ func present(ctx context.Context, proposed []string, out io.Writer) (found []str
 	return found
 }
 
-func runCommand(cmd *cobra.Command, o measure.Options, out string) error {
+func runCommand(cmd *cobra.Command, o measure.Options, out string, noReport bool) error {
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
 	text := cmd.OutOrStdout()
@@ -158,10 +164,14 @@ func runCommand(cmd *cobra.Command, o measure.Options, out string) error {
 	if result == nil || result.IsEmpty() && (err != nil || result.Interrupted) {
 		return cmp.Or(err, context.Cause(ctx)) // nothing was measured: keep the files of the last run
 	}
-	if writeErr := measure.WriteAndSay(text, out, result, files); writeErr != nil {
-		return errors.Join(err, writeErr)
+	if len(result.Gates) > 0 {
+		fmt.Fprintln(text)
+		err = errors.Join(err, gate.Write(text, result.Gates))
 	}
-	return err
+	if noReport {
+		return err
+	}
+	return errors.Join(err, measure.WriteAndSay(text, out, result, files))
 }
 
 // reading reads the files named on the command line. A file that cannot be read counts as a wrong command line.

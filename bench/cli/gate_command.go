@@ -51,7 +51,7 @@ func gateCommand(version string, own Reference, builtIn []byte) *cobra.Command {
 			if err := cobra.NoArgs(cmd, args); err != nil {
 				return err
 			}
-			if f.Gates, err = readGates(f.file, builtIn); err != nil {
+			if f.Gates, err = readGates(f.file, builtIn, gate.Parse); err != nil {
 				return err
 			}
 			if f.result == "" {
@@ -86,16 +86,16 @@ func gateCommand(version string, own Reference, builtIn []byte) *cobra.Command {
 	return cmd
 }
 
-// readGates reads the gates from a file, or the built-in ones.
-func readGates(path string, builtIn []byte) ([]gate.Gate, error) {
+// readGates reads the gates or goals from a file, or the built-in ones.
+func readGates(path string, builtIn []byte, parse func(string, []byte) ([]gate.Gate, error)) ([]gate.Gate, error) {
 	if path == "" {
-		return gate.Parse("bench/gates.yaml", builtIn)
+		return parse("bench/gates.yaml", builtIn)
 	}
 	text, err := userfile.Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("reading gates: %w", err)
 	}
-	return gate.Parse(path, text)
+	return parse(path, text)
 }
 
 // check finds mistakes on the command line before anything is started.
@@ -132,7 +132,7 @@ func readPast(path string, gates []gate.Gate) (*result.Result, error) {
 
 // gatesOn reads the gates and checks that they fit the targets.
 func gatesOn(path string, specs []string) ([]gate.Gate, error) {
-	gates, err := readGates(path, nil)
+	gates, err := readGates(path, nil, gate.Parse)
 	if err != nil {
 		return nil, err
 	}

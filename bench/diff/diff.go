@@ -127,7 +127,7 @@ func inFigure(f *result.Figure, specs map[string]string) (all []ratio) {
 		p := &f.Parties[i]
 		spec, known := specs[p.Name]
 		value := f.Ratio(p)
-		if !known || value <= 0 {
+		if !known || value <= 0 || i == 0 { // the first party is the base of the figure
 			continue
 		}
 		r := ratio{what: f.ID, target: spec, Interval: stats.Interval{Ratio: value, Low: value, High: value},

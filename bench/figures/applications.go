@@ -19,7 +19,7 @@ import (
 // after the reply. The library takes more time than most servers do. For the server alone, see the figures of the load
 // generator.
 var applications = group{
-	name: "go-redis",
+	name: "go-redis", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "go-redis/get-1", Title: "GET through go-redis, one caller, closed loop", Unit: "ns"},
 		{ID: "go-redis/get-32", Title: "GETs through go-redis, 32 callers, closed loop",

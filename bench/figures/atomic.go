@@ -14,7 +14,7 @@ import (
 
 // atomics measures clients while a quarter of all slots moves: atomically if the server supports it, and key by key.
 var atomics = group{
-	name: "atomic",
+	name: "atomic", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "atomic/keys", Title: "keys moved by an atomic migration", Unit: "keys/s", MoreIsBetter: true},
 		{ID: "atomic/pause", Title: "longest write during an atomic migration", Unit: "ns"},

@@ -23,7 +23,7 @@ var benchmarks = []group{benchmarkAt(1, 100_000), benchmarkAt(16, 800_000), benc
 // benchmarkAt runs redis-benchmark with a pipeline. The number of requests makes a run last at least a second.
 func benchmarkAt(pipeline, requests int) group {
 	g := group{
-		name: fmt.Sprintf("redis-benchmark-p%d", pipeline), isMore: true,
+		name: fmt.Sprintf("redis-benchmark-p%d", pipeline), optional: true,
 		trials: stats.MinPairs, estimate: stats.MinPairs * 3 * time.Second,
 		open: func(ctx context.Context, spec string) (subject, error) {
 			if _, err := exec.LookPath("redis-benchmark"); err != nil {

@@ -22,7 +22,7 @@ func commandGroups() (groups []group) {
 			c.connections = loadConnections
 		}
 		id := fmt.Sprintf("command/%s-p%d", c.id, c.pipeline)
-		groups = append(groups, group{name: id, isMore: true, load: &closedLoop{c.start, c.open},
+		groups = append(groups, group{name: id, optional: true, load: &closedLoop{c.start, c.open},
 			figures: loadFigures(id, fmt.Sprintf("%s, pipeline %d", c.name, c.pipeline))})
 	}
 	return groups

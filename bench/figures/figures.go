@@ -21,13 +21,17 @@ import (
 type Options struct {
 	// Targets are in text form. The first is the base, and is measured twice.
 	Targets []string
-	Seed    uint64
+	// Standalone lists the targets that are not in cluster mode. Groups that need a cluster leave them out.
+	Standalone []string
+	Seed       uint64
 	// Groups are names from Groups or MoreGroups.
 	Groups []string
 	// Duration is the measuring time of each load, for all targets together; 0 means DefaultDuration.
 	Duration time.Duration
 	// Trials is the number of trials of each target for quantities that vary; 0 means the default of the group.
 	Trials int
+	// Thorough measures the groups with the most noise for longer.
+	Thorough bool
 	// SlotOf is the reference's hash function, to be measured in this process; nil: none.
 	SlotOf SlotOf
 }
@@ -48,8 +52,11 @@ type group struct {
 	own func(ctx context.Context, o Options) ([]subject, error)
 	// load, if set, replaces open: the targets are loaded in turn, and the figures are those of loadMetrics.
 	load *closedLoop
-	// isMore means that the group is measured only if it is named.
-	isMore bool
+	// optional groups are not measured by default.
+	optional     bool
+	needsCluster bool
+	// thorough multiplies the trials or the duration if Options.Thorough is set; 0 means 1.
+	thorough int
 }
 
 // subject is a target prepared for a group.
@@ -71,9 +78,9 @@ func Groups() []string { return named(false) }
 // MoreGroups returns the names of the others.
 func MoreGroups() []string { return named(true) }
 
-func named(isMore bool) (names []string) {
+func named(optional bool) (names []string) {
 	for _, g := range groups {
-		if g.isMore == isMore {
+		if g.optional == optional {
 			names = append(names, g.name)
 		}
 	}
@@ -106,6 +113,9 @@ func GroupOf(figure string) (string, error) {
 
 // Validate checks the options.
 func (o Options) Validate() error {
+	if o.Duration < 0 {
+		return fmt.Errorf("the duration of figures is negative: %v", o.Duration)
+	}
 	for _, name := range o.Groups {
 		if known := slices.Concat(Groups(), MoreGroups()); !slices.Contains(known, name) {
 			return fmt.Errorf("unknown figures %q (known: %s)", name, strings.Join(known, ", "))
@@ -117,12 +127,31 @@ func (o Options) Validate() error {
 // Estimate is the approximate duration.
 func (o Options) Estimate() (total time.Duration) {
 	for _, g := range o.groups() {
+		g, o := g.configure(o)
 		if g.load != nil {
 			total += o.duration()
 		}
 		total += g.estimate * time.Duration(len(o.Targets)+1)
 	}
 	return total
+}
+
+// configure returns the group with its number of trials, and the options with the targets and the duration for it.
+func (g group) configure(o Options) (group, Options) {
+	if o.Thorough && g.thorough > 0 {
+		g.trials *= g.thorough
+		g.estimate *= time.Duration(g.thorough)
+		o.Duration = o.duration() * time.Duration(g.thorough)
+	}
+	if o.Trials > 0 && g.trials > 1 {
+		g.trials = o.Trials
+	}
+	isStandalone := func(spec string) bool { return slices.Contains(o.Standalone, spec) }
+	// If no target is in cluster mode, all stay, so that forming the cluster reports the error.
+	if rest := slices.DeleteFunc(slices.Clone(o.Targets), isStandalone); g.needsCluster && len(rest) > 0 {
+		o.Targets = rest
+	}
+	return g, o
 }
 
 func (o Options) duration() time.Duration { return cmp.Or(o.Duration, DefaultDuration) }
@@ -144,9 +173,7 @@ func Measure(ctx context.Context, o Options, starting func(name string), done fu
 			return nil
 		}
 		starting(g.name)
-		if o.Trials > 0 && g.trials > 1 {
-			g.trials = o.Trials
-		}
+		g, o := g.configure(o)
 		measure := g.measure
 		if g.load != nil {
 			measure = g.measureLoad

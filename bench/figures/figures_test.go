@@ -177,6 +177,24 @@ func TestLoads(t *testing.T) {
 	}
 }
 
+// Groups that need a cluster leave out standalone targets, and Thorough only extends the noisy groups.
+func TestConfigure(t *testing.T) {
+	all := []string{"standalone", "clustered", "reference"}
+	o := Options{Targets: all, Standalone: all[:1], Thorough: true}
+	if g, o := migrations.configure(o); !slices.Equal(o.Targets, all[1:]) || g.trials != 48 {
+		t.Errorf("migration: %d trials of %q", g.trials, o.Targets)
+	}
+	if _, o := movedReplies.configure(o); o.duration() != 4*DefaultDuration {
+		t.Errorf("MOVED replies: %v", o.duration())
+	}
+	if g, o := footprint.configure(o); !slices.Equal(o.Targets, all) || g.trials != 1 {
+		t.Errorf("footprint: %d trials of %q", g.trials, o.Targets)
+	}
+	if g, o := migrations.configure(Options{Targets: all, Standalone: all}); len(o.Targets) != 3 || g.trials != 6 {
+		t.Errorf("only standalone targets: %d trials of %q", g.trials, o.Targets)
+	}
+}
+
 func TestReadBenchmark(t *testing.T) {
 	const head = "\"test\",\"rps\",\"avg_latency_ms\",\"p99_latency_ms\"\n"
 	values, err := readBenchmark(head + "\"SET\",\"100.5\",\"1\",\"2\"\n\"GET\",\"200\",\"1\",\"0.5\"\n")

@@ -26,7 +26,8 @@ var timedQueries = []string{"SLOTS", "NODES", "SHARDS"}
 
 func serverTimesAt(name string, nodes int, linkLife time.Duration) group {
 	g := group{
-		name: "server-time-" + name, isMore: true, trials: 4 * stats.MinPairs, estimate: 5 * time.Second,
+		name: "server-time-" + name, optional: true, needsCluster: true,
+		trials: 4 * stats.MinPairs, estimate: 5 * time.Second,
 		open: func(ctx context.Context, spec string) (subject, error) {
 			q, err := openAmong(ctx, spec, nodes, linkLife)
 			return &serverTime{q}, err
@@ -106,7 +107,8 @@ func (s *serverTime) ask(ctx context.Context, word string) (nanos float64, err e
 
 // movedReplies is a GET with a pipeline of 16 that is answered by MOVED.
 var movedReplies = group{
-	name: "moved-replies", isMore: true, figures: loadFigures("moved/replies-p16", "MOVED replies, pipeline 16"),
+	name: "moved-replies", optional: true, needsCluster: true, thorough: 4,
+	figures: loadFigures("moved/replies-p16", "MOVED replies, pipeline 16"),
 	load: &closedLoop{
 		start: func(ctx context.Context, spec string) (*rig.Server, func() error, error) {
 			q, err := openAmong(ctx, spec, 6, 0)

@@ -19,7 +19,7 @@ import (
 // migrations measures how fast slots move between two primaries, back and forth: with redis-cli as administrators do,
 // and with the simplest possible client, which moves up to 1000 keys at a time and checks nothing.
 var migrations = group{
-	name: "migration",
+	name: "migration", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "migration/reshard", Title: "keys moved by redis-cli --cluster reshard", Unit: "keys/s",
 			MoreIsBetter: true, Floor: 1000, FloorSource: planned},
@@ -27,6 +27,7 @@ var migrations = group{
 			Floor: 1000, FloorSource: planned},
 	},
 	trials: 6, estimate: 25 * time.Second,
+	thorough: 8, // single trials vary by a third, because redis-cli and both nodes compete for the processor
 	open: func(ctx context.Context, spec string) (subject, error) {
 		return openMigration(ctx, spec, migrationKeys)
 	},

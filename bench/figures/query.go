@@ -24,7 +24,7 @@ var queryWords = []string{"INFO", "NODES", "SLOTS", "SHARDS"}
 
 func queriesAt(nodes int) group {
 	g := group{
-		name: fmt.Sprintf("queries-%d", nodes), trials: 12, estimate: 6 * time.Second,
+		name: fmt.Sprintf("queries-%d", nodes), needsCluster: true, trials: 12, estimate: 6 * time.Second,
 		open: func(ctx context.Context, spec string) (subject, error) { return openQueries(ctx, spec, nodes) },
 	}
 	for _, word := range queryWords {

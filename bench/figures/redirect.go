@@ -18,7 +18,7 @@ const planned = "the plan's number"
 // redirection measures the cost of asking the wrong node: the time of a redirected GET minus that of a direct one,
 // taken in turn.
 var redirection = group{
-	name: "redirection",
+	name: "redirection", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "redirection/moved", Title: "GET through MOVED less a direct one", Unit: "ns",
 			Floor: 100e3, FloorSource: planned},

@@ -17,7 +17,7 @@ import (
 // the time of MIGRATE alone, and of the whole move. In a cluster with two kinds of node, the two directions show which
 // side is slow.
 var slotMoves = group{
-	name: "slot-moves", isMore: true, trials: 12, estimate: 10 * time.Second,
+	name: "slot-moves", optional: true, needsCluster: true, trials: 12, estimate: 10 * time.Second,
 	figures: []result.Figure{
 		movedFigure("slot/migrate", "keys moved by MIGRATE of 1000 keys"),
 		movedFigure("slot/migrate-back", "keys moved back by MIGRATE of 1000 keys"),
@@ -36,7 +36,7 @@ func movedFigure(id, title string) result.Figure {
 
 // readsMeanwhile measures the time of a GET on the two primaries while keys move between them.
 var readsMeanwhile = group{
-	name: "reads-meanwhile", isMore: true, trials: 24, estimate: 10 * time.Second,
+	name: "reads-meanwhile", optional: true, needsCluster: true, trials: 24, estimate: 10 * time.Second,
 	figures: []result.Figure{
 		{ID: "slot/reads-source", Title: "p99 of GET at the source of MIGRATE of 1000 keys", Unit: "ns"},
 		{ID: "slot/reads-target", Title: "p99 of GET at the target of MIGRATE of 1000 keys", Unit: "ns"},

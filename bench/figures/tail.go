@@ -19,14 +19,14 @@ const tailSlice = 500 * time.Millisecond
 // and single requests at half of the base's maximal rate, which show rare pauses that a closed loop would hide.
 var tails = []group{
 	{
-		name: "tail-set", isMore: true, trials: 20, estimate: 15 * time.Second,
+		name: "tail-set", optional: true, trials: 20, estimate: 15 * time.Second,
 		figures: []result.Figure{{ID: "tail/set-p16", Title: "p99.9 of SET, pipeline 16, 2 million keys", Unit: "ns"}},
 		own: func(ctx context.Context, o Options) ([]subject, error) {
 			return openTails(ctx, o, tailLoad(0, 16, 2_000_000), false)
 		},
 	},
 	{
-		name: "tail-get", isMore: true, trials: 20, estimate: 15 * time.Second,
+		name: "tail-get", optional: true, trials: 20, estimate: 15 * time.Second,
 		figures: []result.Figure{{ID: "tail/get-p1-open", Title: "p99.9 of GET at half the base's rate", Unit: "ns"}},
 		own: func(ctx context.Context, o Options) ([]subject, error) {
 			return openTails(ctx, o, tailLoad(1, 1, 100_000), true)

@@ -23,7 +23,7 @@ import (
 // work is everything that is counted, not timed. It does not depend on the load of the machine, so gates can rely on
 // it.
 var work = group{
-	name: "work",
+	name: "work", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "work/reads-p1", Title: "read system calls of the server for a GET", Unit: "1"},
 		{ID: "work/reads-p16", Title: "read system calls of the server for 16 GETs in a pipeline", Unit: "1"},

@@ -76,54 +76,82 @@ func (g *Gate) setBound(text string) (err error) {
 // knownKeys is in the order of the documentation.
 const knownKeys = "name, series, metric, figure, of, to, ratio, value, aim"
 
-// Parse parses gates in YAML. Errors contain file and line.
-func Parse(file string, text []byte) ([]Gate, error) {
-	fail := func(line int, format string, args ...any) error {
-		return fmt.Errorf("%s:%d: %w", file, line, fmt.Errorf(format, args...))
-	}
+// The lists in a file. Their items have the same format.
+const (
+	listGates = "gates"
+	listGoals = "goals"
+)
+
+// Parse returns the gates of a YAML file. Errors contain file and line.
+func Parse(file string, text []byte) ([]Gate, error) { return parseFile(file, text, listGates) }
+
+// ParseGoals returns the goals of a YAML file: gates that are only reported, and only on request.
+func ParseGoals(file string, text []byte) ([]Gate, error) { return parseFile(file, text, listGoals) }
+
+// parseFile checks all lists of a file and returns the one with the given name.
+func parseFile(file string, text []byte, name string) ([]Gate, error) {
 	var document yaml.Node
 	if err := yaml.Unmarshal(text, &document); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err) // the error has the line
 	}
 	if document.Kind == 0 {
-		return nil, fail(1, "there are no gates: the file is empty")
+		return nil, errorAt(file, 1, "there are no %s: the file is empty", name)
 	}
+	const format = "a file of gates is a list called gates, a list called goals, or both"
 	top := document.Content[0]
-	if top.Kind != yaml.MappingNode || len(top.Content) != 2 || top.Content[0].Value != "gates" ||
-		top.Content[1].Kind != yaml.SequenceNode {
-		return nil, fail(top.Line, "a file of gates is a list called gates, and nothing else")
+	if top.Kind != yaml.MappingNode {
+		return nil, errorAt(file, top.Line, format)
 	}
-	var gates []Gate
-	for _, item := range top.Content[1].Content {
+	lists := make(map[string][]Gate)
+	for i := 0; i < len(top.Content); i += 2 {
+		key, list := top.Content[i], top.Content[i+1]
+		_, repeated := lists[key.Value]
+		if repeated || key.Value != listGates && key.Value != listGoals || list.Kind != yaml.SequenceNode {
+			return nil, errorAt(file, key.Line, format)
+		}
+		var err error
+		if lists[key.Value], err = parseList(file, list); err != nil {
+			return nil, err
+		}
+	}
+	if len(lists[name]) == 0 {
+		return nil, errorAt(file, top.Line, "there are no %[1]s in the list called %[1]s", name)
+	}
+	return lists[name], nil
+}
+
+func parseList(file string, list *yaml.Node) (gates []Gate, err error) {
+	for _, item := range list.Content {
 		if item.Kind != yaml.MappingNode {
-			return nil, fail(item.Line, "a gate has the keys %s", knownKeys)
+			return nil, errorAt(file, item.Line, "a gate has the keys %s", knownKeys)
 		}
 		g := Gate{Line: item.Line}
 		for i := 0; i < len(item.Content); i += 2 {
 			key, value := item.Content[i], item.Content[i+1]
-			take, known := keys[key.Value]
+			set, known := keys[key.Value]
 			if !known {
-				return nil, fail(key.Line, "unknown key %q (known: %s)", key.Value, knownKeys)
+				return nil, errorAt(file, key.Line, "unknown key %q (known: %s)", key.Value, knownKeys)
 			}
 			if value.Kind != yaml.ScalarNode || value.Value == "" {
-				return nil, fail(value.Line, "%s is a text", key.Value)
+				return nil, errorAt(file, value.Line, "%s must be a non-empty string", key.Value)
 			}
-			if err := take(&g, value.Value); err != nil {
-				return nil, fail(value.Line, "%s: %w", key.Value, err)
+			if err := set(&g, value.Value); err != nil {
+				return nil, errorAt(file, value.Line, "%s: %w", key.Value, err)
 			}
 		}
 		if err := g.validate(); err != nil {
-			return nil, fail(g.Line, "%w", err)
+			return nil, errorAt(file, g.Line, "%w", err)
 		}
 		if same := slices.IndexFunc(gates, func(o Gate) bool { return o.Name == g.Name }); same >= 0 {
-			return nil, fail(g.Line, "the gate of line %d is called %q as well", gates[same].Line, g.Name)
+			return nil, errorAt(file, g.Line, "the name %q is already used in line %d", g.Name, gates[same].Line)
 		}
 		gates = append(gates, g)
 	}
-	if len(gates) == 0 {
-		return nil, fail(top.Line, "there are no gates in the list")
-	}
 	return gates, nil
+}
+
+func errorAt(file string, line int, format string, args ...any) error {
+	return fmt.Errorf("%s:%d: %w", file, line, fmt.Errorf(format, args...))
 }
 
 // validate checks a gate as a whole.

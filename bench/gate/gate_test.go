@@ -30,6 +30,45 @@ func TestParse(t *testing.T) {
 	}
 }
 
+// Gates and goals are separate lists, and an error in either one makes the file invalid.
+func TestParseGoals(t *testing.T) {
+	const goal = "goals:\n  - {name: a, figure: f, value: at most 1}\n"
+	gates, err := Parse("g.yaml", []byte(ratioGate+goal))
+	if err != nil || len(gates) != 1 || gates[0].Series != "get-p1" {
+		t.Errorf("gates: %+v, %v", gates, err)
+	}
+	goals, err := ParseGoals("g.yaml", []byte(ratioGate+goal))
+	if err != nil || len(goals) != 1 || goals[0].Figure != "f" {
+		t.Errorf("goals: %+v, %v", goals, err)
+	}
+	for text, want := range map[string]string{
+		ratioGate:                        "g.yaml:1: there are no goals",
+		goal + goal:                      "g.yaml:3: a file of gates is",
+		goal + "aims: []\n":              "g.yaml:3: a file of gates is",
+		goal + "gates:\n  - {name: b}\n": "g.yaml:4: ",
+	} {
+		if _, err := ParseGoals("g.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %s", text, err, want)
+		}
+	}
+}
+
+// A figure that leaves out the first target has another base, which a gate must not mistake for the one it names.
+func TestFigureWithAnotherBase(t *testing.T) {
+	r := sample()
+	r.Targets = append([]result.Target{{Name: "standalone", Spec: "standalone"}}, r.Targets...)
+	for _, c := range []struct {
+		of, to string
+		want   result.GateVerdict
+	}{{"other", "", result.GatePassed}, {"other", "standalone", result.GateInconclusive},
+		{"base", "", result.GateInconclusive}} {
+		g := Gate{Figure: "counted", Of: c.of, To: c.to, IsRatio: true, Bound: Bound{AtMost, 1}}
+		if got := Judge([]Gate{g}, r); len(got) != 1 || got[0].Verdict != c.want {
+			t.Errorf("of %q to %q: %+v, want %s", c.of, c.to, got, c.want)
+		}
+	}
+}
+
 // Errors in a file have its line.
 func TestParseRefuses(t *testing.T) {
 	item := func(text string) string { return "gates:\n  - name: a\n    " + text + "\n" }
@@ -56,9 +95,9 @@ func TestParseRefuses(t *testing.T) {
 		{item("figure: x\n    value: at most 1\n    to: base"), "to belongs to ratio"},
 		{item("figure: x\n    value: at most 2\n    aim: at least 1"), `the aim goes beyond the bound, so it begins with "at most"`},
 		{item("figure: x\n    value: at most 2\n    aim: fast"), `g.yaml:5: aim: "fast" is no bound`},
-		{item("figure: [x]"), "g.yaml:3: figure is a text"},
+		{item("figure: [x]"), "g.yaml:3: figure must be a non-empty string"},
 		{"gates:\n  - figure: x\n    value: at most 1\n", "g.yaml:2: the gate has no name"},
-		{ratioGate + strings.TrimPrefix(ratioGate, "gates:\n"), `g.yaml:3: the gate of line 2 is called "a" as well`},
+		{ratioGate + strings.TrimPrefix(ratioGate, "gates:\n"), `g.yaml:3: the name "a" is already used in line 2`},
 	} {
 		if _, err := Parse("g.yaml", []byte(c.text)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: %v, want %s", c.text, err, c.want)

@@ -148,6 +148,8 @@ func (g Gate) inFigure(r *result.Result, figure *result.Figure) (all []found) {
 				f.doubt = p.Missing
 			case len(p.Trials) == 0:
 				f.doubt = "it was not measured"
+			case g.IsRatio && hasLaterBase(r, figure) && (g.To != "" || i == 0):
+				f.doubt = "the base of this figure is " + figure.Parties[0].Name
 			case g.IsRatio:
 				f.ratio(figure, p)
 			default:
@@ -161,6 +163,11 @@ func (g Gate) inFigure(r *result.Result, figure *result.Figure) (all []found) {
 		}
 	}
 	return all
+}
+
+// hasLaterBase reports whether a figure leaves out the first target, so that a later one is its base.
+func hasLaterBase(r *result.Result, figure *result.Figure) bool {
+	return slices.IndexFunc(r.Targets, func(t result.Target) bool { return t.Name == figure.Parties[0].Name }) > 0
 }
 
 // ratio compares a party with the base. Counted figures need no interval.

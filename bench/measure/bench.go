@@ -206,15 +206,18 @@ func (m *measurement) starting(name string) {
 	m.listen.Starting(name, time.Since(m.begun), m.options.Estimate())
 }
 
-// serving starts one node of each target, records their versions, and measures throughput and latency.
+// serving starts one node of each target, records their versions and modes, and measures throughput and latency.
 func (m *measurement) serving(ctx context.Context) (err error) {
 	servers, stop, err := rig.StartNodes(ctx, m.options.Targets, m.options.Destructive)
 	defer func() { err = errors.Join(err, stop()) }()
 	if err != nil {
 		return err
 	}
-	for _, s := range servers {
+	for i, s := range servers {
 		m.result.Targets = append(m.result.Targets, s.Target)
+		if m.options.measures(PartFigures) && s.IsStandalone(ctx) {
+			m.options.Figures.Standalone = append(m.options.Figures.Standalone, m.options.Targets[i])
+		}
 	}
 	if !m.options.measures(PartServing) {
 		return nil

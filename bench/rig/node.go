@@ -165,6 +165,12 @@ func (s *Server) CPU() func() (time.Duration, error) {
 	return duet.ProcessCPU(s.PID(0))
 }
 
+// IsStandalone reports whether the server says that cluster mode is disabled.
+func (s *Server) IsStandalone(ctx context.Context) bool {
+	info, err := Info(s.Within(ctx), s.Addrs[0], "INFO", "cluster")
+	return err == nil && info["cluster_enabled"] == "0"
+}
+
 // servesKeys reports whether a node answers requests for keys as it was started: it is not in cluster mode, or was
 // given its slots on the command line. In cluster mode, a node without slots refuses them.
 func servesKeys(ctx context.Context, addr string) bool {

@@ -30,6 +30,8 @@ type Options struct {
 	Distribution string // of keys: load.DistributionUniform or load.DistributionZipfian
 	// Sweep measures latency at several rates, from nearly idle to more than the slowest target can handle.
 	Sweep bool
+	// Only restricts the measurement to the series with these ids; empty: no restriction.
+	Only []string
 }
 
 // DefaultOptions resemble those of redis-benchmark: 50 connections and small values.
@@ -131,10 +133,12 @@ func (o *Options) plan() (plans []plan) {
 	return append(plans, open...)
 }
 
-// IDs lists all series in the order of measurement.
+// IDs lists the series to measure, in order.
 func (o Options) IDs() (ids []string) {
 	for _, p := range o.plan() {
-		ids = append(ids, p.id())
+		if len(o.Only) == 0 || slices.Contains(o.Only, p.id()) {
+			ids = append(ids, p.id())
+		}
 	}
 	return ids
 }
@@ -150,7 +154,7 @@ func (o *Options) planOf(id string) (plan, error) {
 }
 
 // Estimate is the approximate duration.
-func (o Options) Estimate() time.Duration { return time.Duration(len(o.plan())) * o.Duration }
+func (o Options) Estimate() time.Duration { return time.Duration(len(o.IDs())) * o.Duration }
 
 // id is the series' name in files and results: "get-p16", "get-p1-open", "get-p1-at-90".
 func (p plan) id() string {

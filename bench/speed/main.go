@@ -1,211 +1,90 @@
-// Command speed compares the reference with redis-server, using the benchmark of `clusterspec bench`, and says which
-// goals it reaches. All servers of a row run at the same time and are loaded in turn, so each ratio comes from a single
-// run on one machine.
-//
-//	go run ./bench/speed                    everything
-//	go run ./bench/speed --only 'GET|SET'   the rows that match
-//	go run ./bench/speed --other ./old      also another build of the reference
+// Command speed translates its flags to those of `clusterspec bench --goals` and runs that from this checkout. It exists
+// for scripts and for `make speed ARGS=...`; docs/speed.md lists the equivalent flags.
 package main
 
 import (
-	"cmp"
-	"context"
-	_ "embed"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
-	"slices"
+	"os/signal"
 	"strings"
 	"time"
 
-	"github.com/clusterspec/clusterspec/bench/figures"
-	"github.com/clusterspec/clusterspec/bench/gate"
-	"github.com/clusterspec/clusterspec/bench/measure"
-	"github.com/clusterspec/clusterspec/bench/result"
-	"github.com/clusterspec/clusterspec/bench/rig"
-	"github.com/clusterspec/clusterspec/bench/serving"
-	"github.com/clusterspec/clusterspec/compose/ending"
+	"github.com/clusterspec/clusterspec/bench/duet"
+	"github.com/clusterspec/clusterspec/bench/stats"
 )
 
-// goalsText are the goals for the reference, as gates.
-//
-//go:embed goals.yaml
-var goalsText []byte
-
-// options are the flags.
-type options struct {
-	program  string // the reference's executable
-	redis    string
-	other    string // another build of the reference; empty: none
-	only     *regexp.Regexp
-	duration time.Duration
-	seed     uint64
-	keys     int
-	out      string // folder for the result; empty: none
-}
-
 func main() {
-	if err := run(os.Stdout); err != nil {
-		fmt.Fprintln(os.Stderr, "speed:", err)
+	if err := run(); err != nil {
+		if exit := new(exec.ExitError); !errors.As(err, &exit) { // otherwise clusterspec has printed the error
+			fmt.Fprintln(os.Stderr, "speed:", err)
+		}
 		os.Exit(1)
 	}
 }
 
-func run(out io.Writer) (err error) {
-	o := options{}
-	flag.StringVar(&o.program, "program", "", "the clusterspec program to measure (default: built from this source)")
-	flag.StringVar(&o.redis, "redis", "redis-server", "the redis-server to compare with")
-	flag.StringVar(&o.other, "other", "", "another clusterspec program to measure beside it")
-	only := flag.String("only", "", "measure only rows that match this regular expression")
-	flag.DurationVar(&o.duration, "duration", 12*time.Second, "measuring time of each row, shared by all servers")
-	flag.Uint64Var(&o.seed, "seed", 1, "decides keys, the order of slices, and the resampling")
-	flag.IntVar(&o.keys, "keys", 100_000, "how many keys GET and SET work on")
-	flag.StringVar(&o.out, "out", "", "folder to write the result to, as page, JSON and summary (default: nowhere)")
-	flag.Parse()
-	if o.only, err = regexp.Compile(*only); err != nil {
-		return fmt.Errorf("--only: %w", err)
-	}
-	goals, err := gate.Parse("bench/speed/goals.yaml", goalsText)
+func run() error {
+	args, err := translate(os.Args[1:])
 	if err != nil {
 		return err
 	}
-	ctx, stop := ending.Context(context.Background())
-	defer stop()
-	if o.program == "" {
-		dir, err := os.MkdirTemp("", "speed-")
+	fmt.Fprintln(os.Stderr, "clusterspec", quoted(args))
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // Ctrl-C also reaches the benchmark: wait for its results
+	cmd := exec.Command("go", append([]string{"run", "github.com/clusterspec/clusterspec"}, args...)...)
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	return cmd.Run()
+}
+
+// translate returns the arguments for clusterspec.
+func translate(args []string) ([]string, error) {
+	flags := flag.NewFlagSet("speed", flag.ExitOnError)
+	program := flags.String("program", "", "clusterspec program to measure (default: built from this source)")
+	redis := flags.String("redis", "redis-server", "redis-server to compare with")
+	other := flags.String("other", "", "another clusterspec program to measure as well")
+	only := flags.String("only", "", "measure only rows that match this regular expression")
+	duration := flags.Duration("duration", 12*time.Second, "measuring time of each row, shared by all servers")
+	seed := flags.Uint64("seed", 1, "seed for keys, order of slices, and confidence intervals")
+	keys := flags.Int("keys", 100_000, "number of keys for GET and SET")
+	out := flags.String("out", "", "folder for the result (default: none)")
+	_ = flags.Parse(args) // exits on an error
+
+	targets := []string{"redis standalone=exec:" + *redis + " {options} --cluster-enabled no",
+		"redis cluster-enabled=exec:" + *redis + " {options}", "reference"}
+	if *program != "" {
+		targets[2] = "reference=exec:" + *program + " node {options}"
+	}
+	if *other != "" {
+		targets = append(targets, "other build=exec:"+*other+" node {options}")
+	}
+	shortest := duet.TimeFor(stats.BootstrapPairs, len(targets)+1) // clusterspec bench refuses less
+	bench := []string{"bench", "--goals", "--duration", max(*duration, shortest).String(),
+		"--figure-duration", max(*duration/4, time.Second).String(), "--seed", fmt.Sprint(*seed),
+		"--keys", fmt.Sprint(*keys)}
+	for _, target := range targets {
+		bench = append(bench, "--target", target)
+	}
+	if *only != "" {
+		pattern, err := translateOnly(*only)
 		if err != nil {
-			return fmt.Errorf("making a folder for the program: %w", err)
+			return nil, fmt.Errorf("--only: %w", err)
 		}
-		defer os.RemoveAll(dir)
-		o.program = filepath.Join(dir, "clusterspec")
-		build := exec.CommandContext(ctx, "go", "build", "-o", o.program, "github.com/clusterspec/clusterspec")
-		build.Stderr = os.Stderr
-		if err := build.Run(); err != nil {
-			return fmt.Errorf("building clusterspec: %w", err)
-		}
+		bench = append(bench, "--only", pattern)
 	}
-	r := &result.Result{Schema: result.Schema, Command: commandLine(), Seed: o.seed, Started: time.Now().UTC(),
-		Environment: result.NewEnvironment()}
-	files, err := o.measure(ctx, r, &measure.Console{Text: out, Progress: os.Stderr})
-	r.Interrupted = ctx.Err() != nil
-	r.Environment.Finish()
-	r.Finished = time.Now().UTC()
-	r.Gates = gate.Judge(measured(goals, r), r)
-	if r.IsEmpty() {
-		return cmp.Or(err, errors.New("--only: no row matches"))
+	if *out == "" {
+		return append(bench, "--no-report"), nil
 	}
-	fmt.Fprintln(out)
-	err = errors.Join(err, gate.Write(out, r.Gates))
-	if o.out != "" {
-		err = errors.Join(err, measure.WriteAndSay(out, o.out, r, files))
-	}
-	return err
+	return append(bench, "--out", *out), nil
 }
 
-// commandLine replaces the temporary path of `go run`.
-func commandLine() []string { return append([]string{"go", "run", "./bench/speed"}, os.Args[1:]...) }
-
-// measured returns the goals for which the result has values.
-func measured(goals []gate.Gate, r *result.Result) []gate.Gate {
-	return slices.DeleteFunc(slices.Clone(goals), func(g gate.Gate) bool {
-		return !slices.ContainsFunc(r.Figures, func(f result.Figure) bool { return f.ID == g.Figure }) &&
-			!slices.ContainsFunc(r.Series, func(s result.Series) bool { return s.ID == g.Series })
-	})
-}
-
-// The names of the targets in the table.
-
-func (o *options) standalone() string {
-	return "redis standalone=exec:" + o.redis + " {options} --cluster-enabled no"
-}
-func (o *options) clustered() string { return "redis cluster-enabled=exec:" + o.redis + " {options}" }
-func (o *options) reference() string { return "reference=exec:" + o.program + " node {options}" }
-
-// others returns the other build, if there is one.
-func (o *options) others() []string {
-	if o.other == "" {
-		return nil
-	}
-	return []string{"other build=exec:" + o.other + " node {options}"}
-}
-
-// measure measures all selected rows and adds them to the result. The base is a redis-server: standalone for what that
-// can do, otherwise in cluster mode.
-func (o *options) measure(
-	ctx context.Context, r *result.Result, console *measure.Console,
-) (files map[string][]byte, err error) {
-	files = make(map[string][]byte)
-	standalone := append([]string{o.standalone(), o.clustered(), o.reference()}, o.others()...)
-	if err := o.serve(ctx, standalone, r, console, files); err != nil {
-		return files, err
-	}
-	pair := append([]string{o.standalone(), o.reference()}, o.others()...)
-	clusters := append([]string{o.clustered(), o.reference()}, o.others()...)
-	for _, row := range rows() {
-		if ctx.Err() != nil || !o.only.MatchString(row.name) {
-			continue
-		}
-		targets := map[base][]string{baseAll: standalone, baseStandalone: pair, baseClustered: clusters}[row.base]
-		if row.group == "slot-moves" { // also in a mixed cluster, to see which side is slow
-			mixed := "mix:exec:" + o.program + " node {options}+exec:" + o.redis + " {options}"
-			targets = append(slices.Clone(targets), "reference and redis="+mixed)
-		}
-		options := figures.Options{Targets: targets, Seed: o.seed, Groups: []string{row.group}, Trials: row.trials,
-			Duration: max(o.duration/row.share(), time.Second)}
-		err := figures.Measure(ctx, options, func(name string) { fmt.Fprintln(console.Progress, name) },
-			func(found []result.Figure) {
-				r.Figures = append(r.Figures, found...)
-				console.Figures(found)
-			})
-		if err != nil {
-			return files, err
+// quoted formats arguments for a shell.
+func quoted(args []string) string {
+	words := make([]string, len(args))
+	for i, arg := range args {
+		if words[i] = arg; strings.ContainsAny(arg, " '$|(") {
+			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 		}
 	}
-	return files, nil
-}
-
-// serve measures GET and SET.
-func (o *options) serve(
-	ctx context.Context, targets []string, r *result.Result, console *measure.Console, files map[string][]byte,
-) (err error) {
-	options := serving.DefaultOptions()
-	options.Duration, options.Seed, options.Keys = o.duration, o.seed, o.keys
-	options.Workloads, options.Sweep = []string{"get", "set"}, false
-	servers, stop, err := rig.StartNodes(ctx, targets, false)
-	defer func() { err = errors.Join(err, stop()) }()
-	if err != nil {
-		return err
-	}
-	for _, s := range servers {
-		r.Targets = append(r.Targets, s.Target)
-	}
-	wanted := slices.DeleteFunc(options.IDs(), func(id string) bool {
-		return strings.HasSuffix(id, "-open") || !o.only.MatchString(strings.ToUpper(strings.Replace(id, "-p", " P=",
-			1)))
-	})
-	if len(wanted) == 0 {
-		return nil
-	}
-	session, err := serving.Open(ctx, options, servers)
-	if err != nil {
-		return err
-	}
-	for _, id := range wanted {
-		fmt.Fprintln(console.Progress, id)
-		series, more, err := session.Measure(ctx, id)
-		if err != nil || ctx.Err() != nil {
-			return err
-		}
-		r.Series = append(r.Series, *series)
-		for name, text := range more {
-			files[name] = text
-		}
-		console.Series(series)
-	}
-	return nil
+	return strings.Join(words, " ")
 }

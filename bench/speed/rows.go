@@ -1,61 +1,59 @@
 package main
 
 import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/clusterspec/clusterspec/bench/figures"
 )
 
-// base says which servers a row compares.
-type base int
-
-const (
-	baseAll        base = iota // a standalone redis-server, one in cluster mode, and the reference
-	baseStandalone             // a standalone redis-server and the reference
-	baseClustered              // a redis-server in cluster mode and the reference
-)
-
-// row is a group of figures with a name for --only.
-type row struct {
-	name, group string
-	base        base
-	trials      int // 0: the default of the group
-}
-
-// rows lists all groups except GET and SET, in the order of the table.
-func rows() []row {
-	list := []row{}
-	for _, group := range figures.MoreGroups() {
-		if strings.HasPrefix(group, "command/") {
-			name, _, _ := strings.Cut(figures.TitleOf(group), ", requests a second")
-			name = "command " + strings.Replace(name, ", pipeline ", " P=", 1)
-			list = append(list, row{name, group, baseStandalone, 0})
+// translateOnly converts a pattern for row names to one for the series and groups of `clusterspec bench`.
+func translateOnly(only string) (string, error) {
+	pattern, err := regexp.Compile(only)
+	if err != nil {
+		return "", err
+	}
+	var names []string
+	for name, row := range rowNames() {
+		if pattern.MatchString(row) {
+			names = append(names, name)
 		}
 	}
-	return append(list, []row{
-		{"redis-benchmark P=1", "redis-benchmark-p1", baseAll, 0},
-		{"redis-benchmark P=16", "redis-benchmark-p16", baseAll, 0},
-		{"redis-benchmark P=100", "redis-benchmark-p100", baseAll, 0},
-		{"SET P=16 p99.9, 2 million keys", "tail-set", baseStandalone, 0},
-		{"GET P=1 p99.9, at half of redis-server's rate", "tail-get", baseStandalone, 0},
-		{"memory", "footprint", baseClustered, 0},
-		{"MOVED", "moved-replies", baseClustered, 0},
-		{"CLUSTER SLOTS NODES SHARDS 6 nodes", "server-time-6", baseClustered, 0},
-		{"CLUSTER SLOTS NODES SHARDS 200 nodes", "server-time-200", baseClustered, 0},
-		{"CLUSTER SLOTS NODES SHARDS 1000 nodes", "server-time-1000", baseClustered, 0},
-		{"CLUSTER SLOTS NODES SHARDS 1000 nodes whose links break", "server-time-1000-breaking", baseClustered, 0},
-		{"MIGRATE of 1000 keys", "slot-moves", baseClustered, 0},
-		{"GET p99 during MIGRATE of 1000 keys", "reads-meanwhile", baseClustered, 0},
-		// single trials vary by a third, because redis-cli and both nodes compete for the processor
-		{"redis-cli --cluster reshard", "migration", baseClustered, 48},
-	}...)
+	if len(names) == 0 {
+		return "", errors.New("no row matches")
+	}
+	slices.Sort(names)
+	return "^(" + strings.Join(names, "|") + ")$", nil
 }
 
-// share is the row's part of the measuring time, which many commands have to share.
-func (r row) share() time.Duration {
-	if strings.HasPrefix(r.group, "command/") {
-		return 4
+// rowNames maps series and groups of figures to the names that --only matches.
+func rowNames() map[string]string {
+	rows := map[string]string{
+		"tail-set":                  "SET P=16 p99.9, 2 million keys",
+		"tail-get":                  "GET P=1 p99.9, at half of redis-server's rate",
+		"footprint":                 "memory",
+		"moved-replies":             "MOVED",
+		"server-time-6":             "CLUSTER SLOTS NODES SHARDS 6 nodes",
+		"server-time-200":           "CLUSTER SLOTS NODES SHARDS 200 nodes",
+		"server-time-1000":          "CLUSTER SLOTS NODES SHARDS 1000 nodes",
+		"server-time-1000-breaking": "CLUSTER SLOTS NODES SHARDS 1000 nodes whose links break",
+		"slot-moves":                "MIGRATE of 1000 keys",
+		"reads-meanwhile":           "GET p99 during MIGRATE of 1000 keys",
+		"migration":                 "redis-cli --cluster reshard",
 	}
-	return 1
+	for _, pipeline := range []int{1, 16, 100} {
+		for prefix, row := range map[string]string{"get": "GET", "set": "SET", "redis-benchmark": "redis-benchmark"} {
+			rows[fmt.Sprintf("%s-p%d", prefix, pipeline)] = fmt.Sprintf("%s P=%d", row, pipeline)
+		}
+	}
+	for _, group := range figures.MoreGroups() {
+		if strings.HasPrefix(group, "command/") {
+			title, _, _ := strings.Cut(figures.TitleOf(group), ", requests ")
+			rows[group] = "command " + strings.Replace(title, ", pipeline ", " P=", 1)
+		}
+	}
+	return rows
 }
