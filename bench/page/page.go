@@ -55,6 +55,7 @@ type view struct {
 	// PassedGates are collapsed on the page; OtherGates are not.
 	PassedGates, OtherGates []result.Gate
 	Workers                 *table // the load generators, if there were several
+	Overview                []overviewRow
 	Serving                 *ratioTable
 	Figures                 *ratioTable
 	Floors                  []floorRow
@@ -119,6 +120,7 @@ func newView(r *result.Result, files map[string][]byte) *view {
 		}
 	}
 	v.Serving, v.Figures, v.Floors = v.ratiosOfSeries(alone), v.ratiosOfFigures(r.Figures), v.floors(r.Figures)
+	v.Overview = v.overview(closed)
 	for _, s := range open {
 		v.Percentiles = append(v.Percentiles, v.percentileChart(s, files))
 	}
