@@ -5,13 +5,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/clusterspec/clusterspec/bench/duet"
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/stats"
 )
 
-// The published benchmarks, from which the pages have their figures.
+// The published benchmarks are the source of all figures in the pages.
 const (
 	publishedBenchmark = "../reports/published/bench-redis-7.0/bench.json"
 	publishedAtomic    = "../reports/published/bench-atomic/bench.json"
@@ -20,7 +21,7 @@ const (
 // speedBegins is the line before each table of the published benchmarks.
 const speedBegins = "<!-- made from the published benchmark by go test ./docs -run Speed -update -->\n"
 
-// TestSpeed holds the tables in README.md and speed.md against the published benchmark.
+// TestSpeed checks that the tables in README.md and speed.md match the published benchmarks.
 func TestSpeed(t *testing.T) {
 	r, err := result.ReadFile(publishedBenchmark)
 	if err != nil {
@@ -48,7 +49,15 @@ func TestSpeed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	goldenParts(t, "speed.md", speedBegins, whole, figuresTable(t, r), atomicTable(atomic))
+	goldenParts(t, "speed.md", speedBegins, whole, runTable(r), figuresTable(t, r), runTable(atomic),
+		atomicTable(atomic))
+}
+
+// runTable says when and where a result was measured.
+func runTable(r *result.Result) string {
+	e := &r.Environment
+	return head("date", "processor", "cores", "system") +
+		row(r.Started.Format(time.DateOnly), e.CPU, fmt.Sprint(e.Cores), e.OS+", kernel "+e.Kernel)
 }
 
 // atomicTable has a row for each figure, and a column for each server with its ratio to the first one.
@@ -70,7 +79,7 @@ func atomicTable(r *result.Result) string {
 				switch {
 				case c.Other != p.Name:
 				case c.Verdict == stats.Inconclusive:
-					cell += " (undecided)"
+					cell += " (inconclusive)"
 				default:
 					cell += fmt.Sprintf(" (%.2f [%.2f, %.2f])", c.Ratio, c.Low, c.High)
 				}
@@ -82,12 +91,12 @@ func atomicTable(r *result.Result) string {
 	return table
 }
 
-// shownFigures are those of speed.md, in its order.
+// shownFigures lists the figures in speed.md, in order.
 var shownFigures = []string{"footprint/key", "footprint/connection", "migration/reshard", "migration/migrate",
 	"queries/slots-500-cpu", "queries/nodes-500-cpu", "queries/shards-500-cpu", "slot-lookup/key-16",
 	"slot-lookup/tagged-64"}
 
-// figuresTable has the medians of the base and the reference, and their ratio unless the run cannot tell them apart.
+// figuresTable has the medians of the base and the reference, and their ratio unless it is inconclusive.
 func figuresTable(t *testing.T, r *result.Result) string {
 	t.Helper()
 	table := head("", "compared with", "reference", "ratio")
@@ -101,12 +110,12 @@ func figuresTable(t *testing.T, r *result.Result) string {
 		if own < 0 {
 			t.Fatalf("the published benchmark has no %s of the reference", id)
 		}
-		ratio := fmt.Sprintf("%.2f", f.Ratio(&f.Parties[own])) // of what is weighed once
+		ratio := fmt.Sprintf("%.2f", f.Ratio(&f.Parties[own])) // for figures without an interval
 		for _, c := range f.Comparisons {
 			switch {
 			case c.Other != "reference":
 			case c.Verdict == stats.Inconclusive:
-				ratio = "undecided"
+				ratio = "inconclusive"
 			default:
 				ratio = fmt.Sprintf("%.2f [%.2f, %.2f]", c.Ratio, c.Low, c.High)
 			}
@@ -117,7 +126,7 @@ func figuresTable(t *testing.T, r *result.Result) string {
 	return table
 }
 
-// ratio is that of the reference to redis-server in a series.
+// ratio compares the reference with redis-server in a series.
 func ratio(t *testing.T, r *result.Result, id string, m duet.Metric) duet.Comparison {
 	t.Helper()
 	for _, s := range r.Series {
