@@ -1,7 +1,7 @@
 # Limits for the reference. docs/benchmarks.md describes the format and the verdicts.
 
-# Checked by `clusterspec bench gate` (make bench-smoke, CI). They hold on every machine, and are wide enough to fail only
-# for a real regression.
+# Checked by `clusterspec bench gate` (make bench-smoke, CI). They hold on every machine, and are wide enough to fail
+# only for a real regression.
 gates:
   # Counted, so they do not depend on the load of the machine.
   - name: one read for a request
@@ -45,8 +45,8 @@ gates:
     to: redis-server
     ratio: at most 1.3
 
-# Reported by `clusterspec bench --goals` (make speed). They depend on the machine and never affect an exit code. The base
-# is a standalone redis-server, or one in cluster mode for figures that need a cluster.
+# Reported by `clusterspec bench --goals` (make speed). They depend on the machine and never affect an exit code. The
+# base is a standalone redis-server, or one in cluster mode for figures that need a cluster.
 goals:
   - name: GET throughput, pipeline 1
     series: get-p1

@@ -42,7 +42,7 @@ func (o Options) Validate() error {
 		return err
 	}
 	if o.NodeTimeout < minNodeTimeout || o.Steady < time.Second {
-		return fmt.Errorf("a node timeout of %v and %v between changes: choose %v and 1s at least", o.NodeTimeout,
+		return fmt.Errorf("node timeout %v, pause between changes %v: use at least %v and 1s", o.NodeTimeout,
 			o.Steady, minNodeTimeout)
 	}
 	return nil
@@ -74,10 +74,10 @@ func Measure(ctx context.Context, o Options, starting func(name string), done fu
 		if ctx.Err() != nil {
 			return nil
 		}
-		starting("change of " + spec)
+		starting("cluster changes on " + spec)
 		t, err := measure(ctx, o, spec)
 		if err != nil && ctx.Err() == nil {
-			return fmt.Errorf("measuring how %s changes: %w", spec, err)
+			return fmt.Errorf("measuring cluster changes on %s: %w", spec, err)
 		}
 		if t != nil {
 			done(*t)

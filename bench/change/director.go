@@ -21,8 +21,8 @@ type director struct {
 	phases  []result.Phase
 }
 
-// patience limits the duration of a change.
-const patience = 2 * time.Minute
+// phaseTimeout limits the duration of a change.
+const phaseTimeout = 2 * time.Minute
 
 // play goes through all phases. If one fails, the phases before it still count.
 func (d *director) play(ctx context.Context) error {
@@ -38,7 +38,7 @@ func (d *director) play(ctx context.Context) error {
 		{"steady again", d.rest},
 	} {
 		d.phases = append(d.phases, result.Phase{Name: phase.name, FromMillis: d.now()})
-		bounded, cancel := context.WithTimeout(ctx, patience)
+		bounded, cancel := context.WithTimeout(ctx, phaseTimeout)
 		err := phase.play(bounded)
 		cancel()
 		d.phase().ToMillis = d.now()
@@ -121,7 +121,7 @@ func (d *director) killPrimary(ctx context.Context) error {
 func (d *director) restartKilled(ctx context.Context) error {
 	starter, can := d.node(victim).(target.Restarter)
 	if !can {
-		return fmt.Errorf("%s cannot be started again", d.server.Spec)
+		return fmt.Errorf("%s cannot be restarted", d.server.Spec)
 	}
 	d.mark(false, "%s is started again", d.node(victim).Name())
 	if err := starter.Restart(ctx); err != nil {
@@ -130,7 +130,7 @@ func (d *director) restartKilled(ctx context.Context) error {
 	if err := rig.Poll(ctx, d.isReplica(victim)); err != nil {
 		return err
 	}
-	d.mark(false, "%s is a replica in order", d.node(victim).Name())
+	d.mark(false, "%s is a healthy replica", d.node(victim).Name())
 	return d.rest(ctx)
 }
 
@@ -150,7 +150,7 @@ func (d *director) restart(ctx context.Context, i int) error {
 		return fmt.Errorf("%s cannot be restarted", d.server.Spec)
 	}
 	if partner := (i + primaries) % len(d.server.Addrs); d.isPrimary(i)(ctx) == nil {
-		d.mark(false, "%s hands over to %s", d.node(i).Name(), d.node(partner).Name())
+		d.mark(false, "%s fails over to %s", d.node(i).Name(), d.node(partner).Name())
 		if err := rig.Demand(ctx, d.server.Addrs[partner], "CLUSTER", "FAILOVER"); err != nil {
 			return err
 		}
@@ -184,7 +184,7 @@ func (d *director) isPrimary(i int) func(context.Context) error {
 				return nil
 			}
 		}
-		return fmt.Errorf("%s is no primary with slots: %s", d.node(i).Name(), strings.TrimSpace(text))
+		return fmt.Errorf("%s is not a primary with slots: %s", d.node(i).Name(), strings.TrimSpace(text))
 	}
 }
 
@@ -199,7 +199,7 @@ func (d *director) isReplica(i int) func(context.Context) error {
 		if err == nil &&
 			(replication["role"] != "slave" || replication["master_link_status"] != "up" ||
 				cluster["cluster_state"] != "ok") {
-			err = fmt.Errorf("%s is no replica in order: role %s, link %s, cluster %s", d.node(i).Name(),
+			err = fmt.Errorf("%s is not a healthy replica: role %s, link %s, cluster %s", d.node(i).Name(),
 				replication["role"], replication["master_link_status"], cluster["cluster_state"])
 		}
 		return err

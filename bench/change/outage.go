@@ -39,12 +39,12 @@ type prober struct {
 }
 
 const (
-	lookEvery  = 5 * time.Millisecond
-	lookWithin = 250 * time.Millisecond // a slower write counts as an outage
+	probeInterval = 5 * time.Millisecond
+	probeTimeout  = 250 * time.Millisecond // a slower write counts as an outage
 )
 
 func (w *prober) probe(ctx context.Context) (outages []result.Outage) {
-	defer w.hangUp()
+	defer w.disconnect()
 	var refused error
 	key, lastGood, turn := w.key(), time.Now(), 0
 	for ctx.Err() == nil {
@@ -55,7 +55,7 @@ func (w *prober) probe(ctx context.Context) (outages []result.Outage) {
 			turn++
 			w.redirect(err, w.addrs[turn%len(w.addrs)])
 		case err == nil:
-			if refused != nil && now.Sub(lastGood) > lookWithin {
+			if refused != nil && now.Sub(lastGood) > probeTimeout {
 				outages = append(outages, result.Outage{
 					Slots: w.slots.String(), FromMillis: lastGood.Sub(w.begun).Milliseconds(),
 					ToMillis: now.Sub(w.begun).Milliseconds(), Because: refused.Error(),
@@ -65,7 +65,7 @@ func (w *prober) probe(ctx context.Context) (outages []result.Outage) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(lookEvery):
+		case <-time.After(probeInterval):
 		}
 	}
 	return outages
@@ -81,7 +81,7 @@ func (w *prober) key() string {
 }
 
 func (w *prober) write(ctx context.Context, key string) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, lookWithin)
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	if w.conn == nil {
 		if w.conn, err = wire.Dial(ctx, w.owner); err != nil {
@@ -95,7 +95,7 @@ func (w *prober) write(ctx context.Context, key string) (err error) {
 
 // redirect switches to the node that a redirection names, or to another one.
 func (w *prober) redirect(answer error, other string) {
-	w.hangUp()
+	w.disconnect()
 	w.owner = other
 	if _, rest, moved := strings.Cut(answer.Error(), "MOVED "); moved {
 		if words := strings.Fields(rest); len(words) > 1 {
@@ -104,7 +104,7 @@ func (w *prober) redirect(answer error, other string) {
 	}
 }
 
-func (w *prober) hangUp() {
+func (w *prober) disconnect() {
 	if w.conn != nil {
 		w.conn.Close()
 		w.conn = nil

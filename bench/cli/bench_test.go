@@ -88,7 +88,7 @@ func TestGateCommand(t *testing.T) {
 		words         string
 	}{
 		{"f", "value: exactly 2", 0, "1 passed, 0 failed, 0 inconclusive"},
-		{"f", "ratio: at most 1.5", reports.ExitUnexpected, "failed: 2.000 times; asked for is at most 1.5"},
+		{"f", "ratio: at most 1.5", reports.ExitUnexpected, "failed: 2.000 times; required: at most 1.5"},
 		{"other", "value: exactly 2", reports.ExitInconclusive, "the result has no figure other"},
 	} {
 		text, err := run("--result", bench, "--file", gates(c.figure, c.bound))
@@ -106,7 +106,7 @@ func TestGateCommand(t *testing.T) {
 		"reading gates":                 {"--file", "nowhere.yaml"},
 		"reading a benchmark result":    {"--result", "nowhere.json"},
 		"the targets are redis-server":  {"--target", "redis-server", "--target", "exec:./x"},
-		"it is of reference":            {"--result", bench},
+		"it applies to reference":       {"--result", bench},
 		"not enough to measure":         {"--budget", "1s"},
 		"unknown form":                  {"--target", "redis"},
 		"unknown command":               {"x"},
@@ -149,7 +149,7 @@ func TestPageCommand(t *testing.T) {
 		for _, name := range []string{measure.FileHTML, measure.FileSummary} {
 			text, err := os.ReadFile(filepath.Join(folder, name))
 			if err != nil || !strings.Contains(string(text), "no more than four") ||
-				!strings.Contains(string(text), "passed: 3.00; asked for is at most 4") {
+				!strings.Contains(string(text), "passed: 3.00; required: at most 4") {
 				t.Errorf("%s in %s does not have the verdict: %v", name, folder, err)
 			}
 		}
@@ -194,7 +194,7 @@ func TestSummary(t *testing.T) {
 				Interval: stats.Interval{Ratio: 2, Low: 2, High: 2}, Words: "faster: 2.00 times [2.00, 2.00]"},
 		},
 	}
-	f := result.Figure{Title: "what a redirect costs", Unit: "ns", Floor: 1e5, FloorSource: "the plan's number",
+	f := result.Figure{Title: "what a redirect costs", Unit: "ns", Floor: 1e5, FloorSource: "the project's limit",
 		Parties: []result.Measured{
 			{Name: "base", Trials: []float64{2e5}}, {Name: "other", Trials: []float64{5e4}},
 			{Name: "third", Missing: "cannot be seen"},
@@ -223,15 +223,15 @@ func TestSummary(t *testing.T) {
 	for _, want := range []string{
 		"GET, pipeline 1, closed loop, 50 connections, 64-byte values, 10 keys uniform, 20 rounds", "other / base",
 		"faster: 2.00 times [2.00, 2.00]", "[2.000, 2.000]",
-		"the noise floor", "1.00 us (70 % kernel)", "3 keys were not there", "5 MOVED and 7 ASK were followed",
+		"the noise floor", "1.00 us (70 % kernel)", "3 keys were missing", "5 MOVED and 7 ASK were followed",
 		"base (again)", "50 %",
-		"what a redirect costs", "200 us", "50.0 us", "0.250", "MISSES the plan's number of 100 us", "cannot be seen",
+		"what a redirect costs", "200 us", "50.0 us", "0.250", "MISSES the project's limit of 100 us", "cannot be seen",
 	} {
 		if !strings.Contains(markdown, want) || !strings.Contains(text.String(), want) {
 			t.Errorf("%q is missing in\n%s\n%s", want, markdown, text.String())
 		}
 	}
-	for _, want := range []string{"ended early", "redis 7.0.15, 3 nodes", "the base of all ratios",
+	for _, want := range []string{"was interrupted", "redis 7.0.15, 3 nodes", "the base of all ratios",
 		"a processor, 2 cores", "6.0 % of the processors' time", "seed 7", "`clusterspec bench`", "kernel unknown"} {
 		if !strings.Contains(markdown, want) {
 			t.Errorf("%q is missing in\n%s", want, markdown)

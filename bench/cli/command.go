@@ -41,16 +41,13 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 		Short: "Compare the speed of servers",
 		Long: "Compare the speed of servers and write a report.\n\n" +
 			"serving    throughput in closed loops, latency in open loops at fixed rates, and latency by rate\n" +
-			"figures    slot lookup, redirections, keys moved per second, cluster queries with 6, 50 and 500 nodes, " +
-			"memory of keys and connections,\n" +
-			"           system calls and round trips, and requests through go-redis\n" +
-			"change     latency and outages while slots move, a primary is killed and returns, and all nodes are " +
-			"restarted one by one\n" +
+			"figures    slot lookup, redirections, keys moved per second, cluster queries with 6, 50 and 500 nodes,\n" +
+			"           memory of keys and connections, system calls and round trips, and requests through go-redis\n" +
+			"change     latency and outages during slot migration, a failover and a rolling restart\n" +
 			"growth     the cost of a node, a key and a connection as their number grows\n\n" +
-			"All targets are compared with the first one, in slices of 50 ms or in alternating trials. The first one " +
-			"is also compared with itself:\n" +
-			"smaller differences than that, or than 3 %, are inconclusive. Ctrl-C stops the run and keeps the results " +
-			"so far.",
+			"All targets are compared with the first one, in slices of 50 ms or in alternating trials.\n" +
+			"The first one is also compared with itself; differences below that noise, or below 3 %, are\n" +
+			"inconclusive. Ctrl-C stops the run and keeps the results so far.",
 		Example: "  clusterspec bench\n  clusterspec bench --target redis-server --target docker:valkey/valkey:8 " +
 			"--part serving --duration 60s\n  clusterspec bench --goals --only '^get-|moved'",
 		Args: func(cmd *cobra.Command, args []string) (err error) {
@@ -68,7 +65,7 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Command = commandLine()
 			if !cmd.Flags().Changed("target") && len(o.Gates) == 0 && !chosen.goals {
-				o.Targets = present(cmd.Context(), o.Targets, cmd.ErrOrStderr())
+				o.Targets = availableTargets(cmd.Context(), o.Targets, cmd.ErrOrStderr())
 			}
 			return runCommand(cmd, o, out, noReport)
 		},
@@ -95,7 +92,7 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 	flags.DurationVar(&o.Figures.Duration, "figure-duration", figures.DefaultDuration,
 		"figures: measuring time of each command group, shared by all targets")
 	c := &o.Change
-	flags.Float64Var(&c.RatePerSecond, "rate", c.RatePerSecond, "change: requests a second")
+	flags.Float64Var(&c.RatePerSecond, "rate", c.RatePerSecond, "change: request rate per second")
 	flags.DurationVar(&c.NodeTimeout, "node-timeout", c.NodeTimeout, "change: cluster-node-timeout")
 	flags.DurationVar(&c.Steady, "steady", c.Steady, "change: pause after each change")
 	w := &o.Growth
@@ -138,16 +135,16 @@ func checkTargets(specs []string, ways rig.Ways) error {
 	return nil
 }
 
-// present returns those of the proposed targets that this machine can run, and prints why the others are left out.
-func present(ctx context.Context, proposed []string, out io.Writer) (found []string) {
-	for _, spec := range proposed {
+// availableTargets returns the default targets that this machine can run, and prints why the others are left out.
+func availableTargets(ctx context.Context, defaults []string, out io.Writer) (found []string) {
+	for _, spec := range defaults {
 		t, err := catalog.Parse(spec, target.Env{})
 		if prober, can := t.(target.Prober); can && err == nil {
 			err = prober.Probe(ctx)
 		}
 		if err != nil {
 			fmt.Fprintf(out,
-				"without %s (%v): there are no ratios to it; --target names another server to compare with\n", spec,
+				"without %s (%v): use --target to compare with another server\n", spec,
 				err)
 			continue
 		}

@@ -14,11 +14,10 @@ func diffCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff BEFORE.json AFTER.json",
 		Short: "Compare two benchmark results",
-		Long: "Compare two results of `clusterspec bench`. Absolute figures of two runs are not comparable, because the " +
-			"machine may have been busier in one of them.\n" +
-			"So the ratios to the base are compared, and both runs need the same base. A difference is called a change " +
-			"if the intervals of both rule out\n" +
-			"chance, and it is larger than 3 % and the noise floors.",
+		Long: "Compare two results of `clusterspec bench`.\n\n" +
+			"The machine may have been busier in one run, so this compares the ratios to the base, and both runs\n" +
+			"need the same base. A difference counts as a change if it is significant, and larger than 3 % and\n" +
+			"the noise floors.",
 		Example: "  clusterspec bench diff old/bench.json new/bench.json\n  clusterspec bench diff --markdown " +
 			"old/bench.json new/bench.json >> \"$GITHUB_STEP_SUMMARY\"",
 		Args: reading(cobra.ExactArgs(2), result.ReadFile, &results),

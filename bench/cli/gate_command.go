@@ -37,12 +37,11 @@ func gateCommand(version string, own Reference, builtIn []byte) *cobra.Command {
 		Use:   "gate",
 		Short: "Check benchmark results against limits",
 		Long: "Measure what the gates need, or use an earlier result (--result), and return an exit code.\n\n" +
-			"A ratio passes if its whole interval is within the limit, relaxed by 3 %, and fails if none of it is. " +
-			"Otherwise the measurement continues until the\n" +
-			"budget is used up; then the gate is inconclusive. So are gates on times if the machine is too busy. " +
-			"Counted values do not depend on that.\n\n" +
-			"Exit code: 0 all passed, 1 one failed, 2 none failed but some are inconclusive, 3 the harness or a target " +
-			"failed, 4 wrong command line or file.\n" +
+			"A ratio passes if its whole interval is within the limit, relaxed by 3 %, and fails if none of it is.\n" +
+			"Otherwise the measurement continues until the budget is used up; then the gate is inconclusive.\n" +
+			"Gates on times are also inconclusive if the machine is too busy. Counted values are not affected.\n\n" +
+			"Exit code: 0 all passed, 1 one failed, 2 none failed but some are inconclusive,\n" +
+			"3 the harness or a target failed, 4 wrong command line or file.\n" +
 			"The format of the file is in docs/benchmarks.md.",
 		Example: "  clusterspec bench gate\n" +
 			"  clusterspec bench gate --file gates.yaml --target redis-server --target 'exec:./my-server'\n" +
@@ -75,7 +74,7 @@ func gateCommand(version string, own Reference, builtIn []byte) *cobra.Command {
 		"server to measure; may be repeated, the first is the base of all ratios")
 	flags.DurationVar(&f.Serving.Duration, "duration", f.Serving.Duration, "time for one measurement of a series")
 	flags.DurationVar(&f.Budget, "budget", f.Budget,
-		"maximal time for each measurement while its gates are undecided")
+		"maximum time for each measurement while its gates are inconclusive")
 	flags.Uint64Var(&f.Seed, "seed", f.Seed, "seed for keys, order of slices, and confidence intervals")
 	flags.BoolVar(&f.Destructive, "destructive", false,
 		"allow writing to a running cluster (addr:...)")
@@ -157,7 +156,7 @@ func (f *gateFlags) run(cmd *cobra.Command, version string) error {
 		Started: time.Now().UTC(), Environment: result.NewEnvironment(),
 	}
 	err := gate.Run(ctx, f.Options, r, func(what string) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "%s (%v passed)\n", what, time.Since(r.Started).Round(time.Second))
+		fmt.Fprintf(cmd.ErrOrStderr(), "%s (%v elapsed)\n", what, time.Since(r.Started).Round(time.Second))
 	})
 	r.Environment.Finish()
 	r.Finished = time.Now().UTC()

@@ -18,9 +18,8 @@ func pageCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "page BENCH.json",
 		Short: "Render the page and the summary of a result again",
-		Long: "Render the page and the summary of a result again, from its bench.json. Percentile curves use the " +
-			"histogram files next to it, if they exist,\n" +
-			"and otherwise the few percentiles in the result itself.",
+		Long: "Render the page and the summary of a result again, from its bench.json.\n\n" +
+			"Percentile curves use the histogram files next to it, or else the few percentiles in the result.",
 		Example: "  clusterspec bench page reports/out/bench/bench.json\n  clusterspec bench page old/bench.json " +
 			"--out /tmp/page",
 		Args: reading(cobra.ExactArgs(1), result.ReadFile, &results),

@@ -38,11 +38,11 @@ func workerCommand(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "worker PLAN",
 		Short: "Run one of several load generators with a common plan",
-		Long: "Run one of several load generators with a common plan. The plan is a file with the cluster, the load, " +
-			"the number of workers, the start and the duration.\n" +
-			"Each worker sends its part of the rate and writes a report; `clusterspec bench merge` combines the " +
-			"reports. The first worker writes the keys before\n" +
-			"the start. Workers do not communicate, so their clocks must agree (NTP).\n\n" +
+		Long: "Run one of several load generators with a common plan.\n\n" +
+			"The plan is a file with the cluster, the load, the number of workers, the start and the duration.\n" +
+			"Each worker sends its part of the rate and writes a report; `clusterspec bench merge` combines them.\n" +
+			"The first worker writes the keys before the start. Workers do not communicate, so their clocks must\n" +
+			"agree (NTP).\n\n" +
 			"Ctrl-C stops the worker and keeps its results. The format of the plan is in docs/benchmarks.md.",
 		Example: "  clusterspec bench worker plan.yaml --index 0 --destructive --start 2026-03-09T14:30:00Z --out " +
 			"worker-0.json\n" +
@@ -75,8 +75,8 @@ func workerCommand(version string) *cobra.Command {
 			}
 			if !destructive {
 				return errors.New(
-					"a worker writes keys named key:000000000000 and so on into the cluster of the plan; " +
-						"--destructive allows that")
+					"a worker writes keys named key:000000000000 and so on to the cluster in the plan; " +
+						"--destructive allows this")
 			}
 			return plan.Validate()
 		},
@@ -115,7 +115,7 @@ func indexOf(text string, workers int) (int, error) {
 	}
 	index, err := strconv.Atoi(text)
 	if err != nil {
-		return 0, fmt.Errorf("which of %d workers is this? Say it by --index, or in $%s, which is %q", workers,
+		return 0, fmt.Errorf("the plan has %d workers: set --index or $%s (now %q)", workers,
 			indexVariable, text)
 	}
 	return index, nil
@@ -139,9 +139,9 @@ func mergeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "merge REPORT.json...",
 		Short: "Combine the reports of all workers",
-		Long: "Combine the reports of all workers of a plan. Histograms are added up, so that percentiles are those of " +
-			"all requests.\n" +
-			"The result is invalid if a worker was late, was the bottleneck or was interrupted.",
+		Long: "Combine the reports of all workers of a plan.\n\n" +
+			"Histograms are added up, so that percentiles cover all requests. The result is invalid if a worker\n" +
+			"was late, was the bottleneck or was interrupted.",
 		Example: "  clusterspec bench merge --out reports/out/bench worker-*.json",
 		Args:    reading(cobra.MinimumNArgs(1), fleet.ReadReport, &reports),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -44,10 +44,10 @@ func TestWorkerAndMerge(t *testing.T) {
 	write("addrs: [" + addr + "]\nworkers: 2\n")
 	start := time.Now().Add(time.Minute).UTC().Format(time.RFC3339)
 	for want, args := range map[string][]string{
-		"which of 2 workers": {"worker", plan, "--destructive", "--start", start},
-		"--destructive":      {"worker", plan, "--index", "0", "--start", start},
-		"no start":           {"worker", plan, "--index", "0", "--destructive"},
-		"--start":            {"worker", plan, "--index", "0", "--destructive", "--start", "now"},
+		"the plan has 2 workers": {"worker", plan, "--destructive", "--start", start},
+		"--destructive":          {"worker", plan, "--index", "0", "--start", start},
+		"no start":               {"worker", plan, "--index", "0", "--destructive"},
+		"--start":                {"worker", plan, "--index", "0", "--destructive", "--start", "now"},
 	} {
 		if err := run(args...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v, want %s", args, err, want)

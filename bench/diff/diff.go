@@ -52,7 +52,7 @@ func Compare(before, after *result.Result) (*Diff, error) {
 	d := &Diff{Base: before.Targets[0].Spec}
 	if other := after.Targets[0].Spec; other != d.Base {
 		return nil, fmt.Errorf(
-			"the base of one result is %s, that of the other %s: ratios to different bases cannot be compared", d.Base,
+			"the results have different bases, %s and %s: ratios to different bases cannot be compared", d.Base,
 			other)
 	}
 	d.warn(before, after)
@@ -94,7 +94,7 @@ func (d *Diff) warn(before, after *result.Result) {
 	}
 	for i, r := range []*result.Result{before, after} {
 		if r.Interrupted {
-			d.Warnings = append(d.Warnings, fmt.Sprintf("the %s run was ended early", []string{"first", "second"}[i]))
+			d.Warnings = append(d.Warnings, fmt.Sprintf("the %s run was interrupted", []string{"first", "second"}[i]))
 		}
 	}
 }

@@ -142,7 +142,7 @@ func TestIncomparableResults(t *testing.T) {
 	other := good()
 	other.Targets[0].Spec = "another"
 	if _, err := Compare(good(), other); err == nil ||
-		!strings.Contains(err.Error(), "the base of one result is base, that of the other another") {
+		!strings.Contains(err.Error(), "different bases, base and another") {
 		t.Errorf("%v", err)
 	}
 	if _, err := Compare(good(), &result.Result{}); err == nil {

@@ -104,7 +104,7 @@ func TestPlayDistinguishesServers(t *testing.T) {
 		}
 	}
 	if ratio := series[3].Typical(CPU) / series[0].Typical(CPU); math.Abs(ratio-0.5) > 0.02 {
-		t.Errorf("processor time a request is %.3f of the base's", ratio)
+		t.Errorf("processor time per request is %.3f of the base's", ratio)
 	}
 }
 

@@ -75,7 +75,7 @@ func (a *application) trial(ctx context.Context) ([]float64, error) {
 func (a *application) get(ctx context.Context) error {
 	value, err := a.library.Get(ctx, applicationKey).Result()
 	if err == nil && len(value) != workBytes {
-		err = fmt.Errorf("go-redis read %d bytes where %d were written", len(value), workBytes)
+		err = fmt.Errorf("go-redis read %d bytes, expected %d", len(value), workBytes)
 	}
 	return err
 }

@@ -35,8 +35,8 @@ const atomicKeys = 800_000
 // atomicSlots are moved back and forth.
 var atomicSlots = wire.SlotRange{From: 0, To: wire.Slots/4 - 1}
 
-// visitedKeys is how many keys in these slots are written to.
-const visitedKeys = 500
+// writtenKeys is how many keys in these slots are written to.
+const writtenKeys = 500
 
 type atomicMoves struct {
 	*migration
@@ -45,7 +45,7 @@ type atomicMoves struct {
 
 // movingKeys returns keys in these slots.
 func movingKeys() (keys []string) {
-	for i := 0; len(keys) < visitedKeys; i++ {
+	for i := 0; len(keys) < writtenKeys; i++ {
 		if key := fmt.Sprint("key:", i); moves(wire.SlotOf(key)) {
 			keys = append(keys, key)
 		}
@@ -58,7 +58,7 @@ func (a *atomicMoves) trial(ctx context.Context) ([]float64, error) {
 		return rig.MoveAtOnce(ctx, a.server.Addrs[from], a.server.Addrs[to], atomicSlots)
 	})
 	if errors.Is(err, rig.ErrNotAtomic) {
-		atOnce, err = []float64{unseen, unseen, unseen}, nil
+		atOnce, err = []float64{unmeasurable, unmeasurable, unmeasurable}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func (a *atomicMoves) watched(
 		return nil, err
 	}
 	if len(writes) == 0 || len(reads) == 0 {
-		return nil, errors.New("the slots had moved before a client was answered")
+		return nil, errors.New("the migration ended before any client got a reply")
 	}
 	slices.Sort(reads)
 	return []float64{rate, float64(slices.Max(writes)), float64(reads[len(reads)*99/100])}, nil
@@ -170,5 +170,5 @@ func (v *pacedClient) try(ctx context.Context, home *int, request []string) (don
 		replies, err := v.conns[1-*home].Pipeline(ctx, []string{"ASKING"}, request)
 		return err == nil && !replies[1].IsError(), err
 	}
-	return true, errors.New(reply.String() + " in answer to " + request[0])
+	return true, errors.New(reply.String() + " in reply to " + request[0])
 }

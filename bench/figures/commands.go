@@ -28,7 +28,7 @@ func commandGroups() (groups []group) {
 	return groups
 }
 
-// commandLoad is one of them.
+// commandLoad describes the requests of one command group.
 type commandLoad struct {
 	id, name    string
 	before      []string // requests that prepare the data

@@ -70,12 +70,12 @@ type subject interface {
 
 var groups = slices.Concat([]group{lookup, redirection, migrations, atomics}, queries,
 	[]group{footprint, work, applications}, commands, []group{movedReplies}, benchmarks, tails, serverTimes,
-	[]group{slotMoves, readsMeanwhile})
+	[]group{slotMoves, readsDuringMove})
 
 // Groups returns the names of the groups that are measured by default.
 func Groups() []string { return named(false) }
 
-// MoreGroups returns the names of the others.
+// MoreGroups returns the names of the optional groups.
 func MoreGroups() []string { return named(true) }
 
 func named(optional bool) (names []string) {
@@ -284,5 +284,5 @@ func (g group) play(
 	return rounds, nil
 }
 
-// unseen is the value of a figure that cannot be measured for a target.
-var unseen = math.NaN()
+// unmeasurable is the value of a figure that cannot be measured for a target.
+var unmeasurable = math.NaN()

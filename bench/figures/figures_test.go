@@ -14,7 +14,7 @@ import (
 // Every figure is measured on a real server and has a plausible value.
 func TestAllFigures(t *testing.T) {
 	for _, g := range []group{redirection, migrations, queriesAt(6), work, applications, serverTimes[0], slotMoves,
-		readsMeanwhile} {
+		readsDuringMove} {
 		t.Run(g.name, func(t *testing.T) {
 			g.trials = 1
 			found, err := g.measure(t.Context(), Options{Targets: []string{"redis-server"}, Seed: 1})

@@ -20,13 +20,13 @@ var footprint = group{
 		{ID: "footprint/connection", Title: "resident memory of an idle connection: 2000", Unit: "bytes"},
 	},
 	trials: 1, estimate: 8 * time.Second,
-	open: openWeight,
+	open: openMemoryTrial,
 }
 
 const (
-	weighedKeys        = 1_000_000
-	weighedBytes       = 64
-	weighedConnections = 2000
+	footprintKeys        = 1_000_000
+	footprintBytes       = 64
+	footprintConnections = 2000
 )
 
 // memoryTrial is one node.
@@ -34,7 +34,7 @@ type memoryTrial struct {
 	server *rig.Server
 }
 
-func openWeight(ctx context.Context, spec string) (subject, error) {
+func openMemoryTrial(ctx context.Context, spec string) (subject, error) {
 	s, err := rig.StartNode(ctx, spec, false)
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (w *memoryTrial) close() error { return w.server.Close() }
 func (w *memoryTrial) trial(ctx context.Context) ([]float64, error) {
 	pid := w.server.PID(0)
 	if pid == 0 {
-		return []float64{unseen, unseen}, nil
+		return []float64{unmeasurable, unmeasurable}, nil
 	}
 	bare, err := rig.Resident(pid)
 	if err != nil {
@@ -62,18 +62,19 @@ func (w *memoryTrial) trial(ctx context.Context) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := fill(ctx, w.server.Addrs, weighedKeys, weighedBytes); err != nil {
+	if err := fill(ctx, w.server.Addrs, footprintKeys, footprintBytes); err != nil {
 		return nil, err
 	}
 	time.Sleep(settling)
 	after, err := rig.Resident(pid)
-	return []float64{float64(after-before) / weighedKeys, positive(float64(connected-bare) / weighedConnections)}, err
+	perConnection := positive(float64(connected-bare) / footprintConnections)
+	return []float64{float64(after-before) / footprintKeys, perConnection}, err
 }
 
-// positive is the memory that something takes, or unseen if it is lost in what the process has freed meanwhile.
+// positive returns unmeasurable if the process has freed more memory than it has allocated.
 func positive(bytes float64) float64 {
 	if bytes <= 0 {
-		return unseen
+		return unmeasurable
 	}
 	return bytes
 }
@@ -82,7 +83,7 @@ func positive(bytes float64) float64 {
 const settling = time.Second
 
 // withConnections measures memory while many connections are open that have each sent one request.
-func withConnections(ctx context.Context, addr string, weigh func() (int64, error)) (int64, error) {
+func withConnections(ctx context.Context, addr string, resident func() (int64, error)) (int64, error) {
 	var conns []net.Conn
 	defer func() {
 		for _, c := range conns {
@@ -91,7 +92,7 @@ func withConnections(ctx context.Context, addr string, weigh func() (int64, erro
 	}()
 	way := access.Of(ctx)
 	answer := make([]byte, len("+PONG\r\n"))
-	for range weighedConnections {
+	for range footprintConnections {
 		c, err := way.Dial(ctx, addr)
 		if err != nil {
 			return 0, fmt.Errorf("connection %d to %s: %w", len(conns)+1, addr, err)
@@ -107,5 +108,5 @@ func withConnections(ctx context.Context, addr string, weigh func() (int64, erro
 			return 0, err
 		}
 	}
-	return weigh()
+	return resident()
 }

@@ -28,7 +28,7 @@ var loadMetrics = []duet.Metric{duet.Throughput, duet.CPU}
 
 func loadFigures(id, title string) []result.Figure {
 	return []result.Figure{
-		{ID: id, Title: title + ", requests a second", Unit: "requests/s", MoreIsBetter: true},
+		{ID: id, Title: title + ", requests per second", Unit: "requests/s", MoreIsBetter: true},
 		{ID: id + "-cpu", Title: title + ", processor time of the server", Unit: "ns"},
 	}
 }
@@ -85,7 +85,7 @@ func measured(p duet.Series, m duet.Metric) result.Measured {
 	found := result.Measured{Name: p.Name}
 	for _, v := range p.Rounds[m] {
 		if v == 0 {
-			v = unseen
+			v = unmeasurable
 		}
 		found.Add(v)
 	}

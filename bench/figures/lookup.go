@@ -20,9 +20,9 @@ var lookup = group{
 	name: "slot-lookup",
 	figures: []result.Figure{
 		{ID: "slot-lookup/key-16", Title: "from a key of 16 bytes to its node", Unit: "ns",
-			Floor: 1e3, FloorSource: planned},
+			Floor: 1e3, FloorSource: floorSource},
 		{ID: "slot-lookup/tagged-64", Title: "from a key of 64 bytes with a hash tag to its node", Unit: "ns",
-			Floor: 1e3, FloorSource: planned},
+			Floor: 1e3, FloorSource: floorSource},
 	},
 	trials: 24, estimate: 500 * time.Millisecond,
 	own: openLookups,

@@ -29,7 +29,7 @@ func serverTimesAt(name string, nodes int, linkLife time.Duration) group {
 		name: "server-time-" + name, optional: true, needsCluster: true,
 		trials: 4 * stats.MinPairs, estimate: 5 * time.Second,
 		open: func(ctx context.Context, spec string) (subject, error) {
-			q, err := openAmong(ctx, spec, nodes, linkLife)
+			q, err := openWithFakePeers(ctx, spec, nodes, linkLife)
 			return &serverTime{q}, err
 		},
 	}
@@ -44,8 +44,8 @@ func serverTimesAt(name string, nodes int, linkLife time.Duration) group {
 	return g
 }
 
-// openAmong starts a node that knows many others, half of them replicas. None of them answers.
-func openAmong(ctx context.Context, spec string, nodes int, linkLife time.Duration) (_ *query, err error) {
+// openWithFakePeers starts a node with many peers that never reply. Half of them are replicas.
+func openWithFakePeers(ctx context.Context, spec string, nodes int, linkLife time.Duration) (_ *query, err error) {
 	s, err := rig.StartCluster(ctx, spec, rig.Shape{Primaries: 1, NodeTimeout: time.Hour})
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (s *serverTime) ask(ctx context.Context, word string) (nanos float64, err e
 	}
 	found := microsPerCall.FindStringSubmatch(wire.ParseInfo(info.Text)["cmdstat_cluster|"+strings.ToLower(word)])
 	if found == nil {
-		return unseen, nil
+		return unmeasurable, nil
 	}
 	micros, err := strconv.ParseFloat(found[1], 64)
 	return 1000 * max(micros, 1.0/(2*times)), err // below the resolution of the server's clock
@@ -111,7 +111,7 @@ var movedReplies = group{
 	figures: loadFigures("moved/replies-p16", "MOVED replies, pipeline 16"),
 	load: &closedLoop{
 		start: func(ctx context.Context, spec string) (*rig.Server, func() error, error) {
-			q, err := openAmong(ctx, spec, 6, 0)
+			q, err := openWithFakePeers(ctx, spec, 6, 0)
 			if err != nil {
 				return nil, nil, err
 			}

@@ -22,9 +22,9 @@ var migrations = group{
 	name: "migration", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "migration/reshard", Title: "keys moved by redis-cli --cluster reshard", Unit: "keys/s",
-			MoreIsBetter: true, Floor: 1000, FloorSource: planned},
+			MoreIsBetter: true, Floor: 1000, FloorSource: floorSource},
 		{ID: "migration/migrate", Title: "keys moved by MIGRATE of up to 1000 keys", Unit: "keys/s", MoreIsBetter: true,
-			Floor: 1000, FloorSource: planned},
+			Floor: 1000, FloorSource: floorSource},
 	},
 	trials: 6, estimate: 25 * time.Second,
 	thorough: 8, // single trials vary by a third, because redis-cli and both nodes compete for the processor
@@ -83,7 +83,7 @@ func (m *migration) close() error { return m.server.Close() }
 func (m *migration) trial(ctx context.Context) ([]float64, error) {
 	byTool, err := m.timed(ctx, m.reshard)
 	if errors.Is(err, exec.ErrNotFound) {
-		byTool, err = unseen, nil // redis-cli is not installed
+		byTool, err = unmeasurable, nil // redis-cli is not installed
 	}
 	if err != nil {
 		return nil, err
@@ -105,8 +105,8 @@ func (m *migration) timed(ctx context.Context, move func(ctx context.Context, fr
 	}
 	took := time.Since(begun)
 	m.from = to
-	const patience = 20 * time.Second
-	waiting, cancel := context.WithTimeout(ctx, patience)
+	const timeout = 20 * time.Second
+	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if err := rig.Poll(waiting, m.agree); err != nil {
 		return 0, err
@@ -138,7 +138,7 @@ func (m *migration) agree(ctx context.Context) error {
 			views[i] += fmt.Sprintln(l.ID, l.Slots, l.Open)
 		}
 		if total != wire.Slots {
-			return fmt.Errorf("%s says that %d slots are served", addr, total)
+			return fmt.Errorf("%s reports only %d assigned slots", addr, total)
 		}
 	}
 	if views[0] != views[1] {

@@ -32,7 +32,7 @@ func queriesAt(nodes int) group {
 		g.figures = append(g.figures,
 			result.Figure{ID: fmt.Sprintf("queries/%s-%d", name, nodes),
 				Title: fmt.Sprintf("CLUSTER %s of %d nodes, round trip", word, nodes),
-				Unit:  "ns", Floor: 10e6, FloorSource: planned},
+				Unit:  "ns", Floor: 10e6, FloorSource: floorSource},
 			result.Figure{ID: fmt.Sprintf("queries/%s-%d-cpu", name, nodes), Title: fmt.Sprintf(
 				"CLUSTER %s of %d nodes, processor time of the server", word, nodes),
 				Unit: "ns"},
@@ -76,7 +76,7 @@ func openQueries(ctx context.Context, spec string, nodes int) (_ subject, err er
 func listen(kit *secure.Kit, life time.Duration) (net.Listener, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, fmt.Errorf("listening in the place of other nodes: %w", err)
+		return nil, fmt.Errorf("listening as the fake peers: %w", err)
 	}
 	if _, serves := kit.Peer(); serves != nil {
 		l = tls.NewListener(l, serves)
@@ -119,7 +119,7 @@ func (q *query) introduce(ctx context.Context, nodes, primaries int) error {
 	stopper, canStop := node.(target.Stopper)
 	starter, canStart := node.(target.Restarter)
 	if !canWrite || !canStop || !canStart {
-		return &unsupportedError{q.server.Name, "it cannot be started on a nodes.conf of ours"}
+		return &unsupportedError{q.server.Name, "it cannot be started with a generated nodes.conf"}
 	}
 	id, err := rig.Text(ctx, node.Addr(), "CLUSTER", "MYID")
 	if err != nil {
@@ -162,7 +162,7 @@ func (q *query) introduce(ctx context.Context, nodes, primaries int) error {
 	return rig.Poll(ctx, func(ctx context.Context) error {
 		info, err := rig.Info(ctx, node.Addr(), "CLUSTER", "INFO")
 		if err == nil && (info["cluster_known_nodes"] != fmt.Sprint(nodes) || info["cluster_state"] != "ok") {
-			err = fmt.Errorf("%s knows %s nodes and says %s, and its nodes.conf has %d", q.server.Spec,
+			err = fmt.Errorf("%s knows %s nodes and has cluster_state %s; its nodes.conf lists %d nodes", q.server.Spec,
 				info["cluster_known_nodes"], info["cluster_state"], nodes)
 		}
 		return err
@@ -185,7 +185,7 @@ func (q *query) trial(ctx context.Context) (values []float64, err error) {
 // ask sends a query several times in sequence.
 func (q *query) ask(ctx context.Context, word string) (roundTrip, cpu float64, err error) {
 	const times = 40
-	cpu = unseen
+	cpu = unmeasurable
 	var before, after time.Duration
 	if q.cpu != nil {
 		if before, err = q.cpu(); err != nil {

@@ -13,17 +13,17 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-const planned = "the plan's number"
+const floorSource = "the project's limit"
 
 // redirection measures the cost of asking the wrong node: the time of a redirected GET minus that of a direct one,
 // taken in turn.
 var redirection = group{
 	name: "redirection", needsCluster: true,
 	figures: []result.Figure{
-		{ID: "redirection/moved", Title: "GET through MOVED less a direct one", Unit: "ns",
-			Floor: 100e3, FloorSource: planned},
-		{ID: "redirection/ask", Title: "GET through ASK less a direct one", Unit: "ns",
-			Floor: 100e3, FloorSource: planned},
+		{ID: "redirection/moved", Title: "extra time of a GET redirected by MOVED", Unit: "ns",
+			Floor: 100e3, FloorSource: floorSource},
+		{ID: "redirection/ask", Title: "extra time of a GET redirected by ASK", Unit: "ns",
+			Floor: 100e3, FloorSource: floorSource},
 	},
 	trials: 24, estimate: 8 * time.Second,
 	open: openRedirects,
@@ -123,7 +123,7 @@ func (r *redirects) trial(ctx context.Context) ([]float64, error) {
 				return nil, err
 			}
 			if reply.Text != "x" {
-				return nil, fmt.Errorf("a GET was answered by %s", reply)
+				return nil, fmt.Errorf("unexpected reply to GET: %s", reply)
 			}
 		}
 	}

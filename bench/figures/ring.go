@@ -57,7 +57,7 @@ func dialBlocking(ctx context.Context, addr string) (*os.File, error) {
 	defer c.Close()
 	plain, isPlain := c.(*net.TCPConn)
 	if !isPlain {
-		return nil, errors.New("this load does not speak TLS; that of the serving part does")
+		return nil, errors.New("this group of figures does not support TLS; use --part serving")
 	}
 	if err := wire.Login(ctx, c, addr, way); err != nil {
 		return nil, err
@@ -150,14 +150,14 @@ func (c *counter) take(b []byte) (rest int, err error) {
 		line := b[:end-1]
 		b = b[end+1:]
 		if isError := line[0] == '-'; isError != c.refused {
-			return 0, fmt.Errorf("a reply begins with %q", line)
+			return 0, fmt.Errorf("unexpected reply %q", line)
 		}
 		switch line[0] {
 		case '$', '*':
 			n, err := strconv.Atoi(string(line[1:]))
 			switch {
 			case err != nil:
-				return 0, fmt.Errorf("a reply begins with %q", line)
+				return 0, fmt.Errorf("unexpected reply %q", line)
 			case line[0] == '*':
 				c.left += max(n, 0) - 1
 			case n < 0:

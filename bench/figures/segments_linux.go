@@ -10,9 +10,9 @@ import (
 func receivedSegments(c *net.TCPConn) float64 {
 	raw, err := c.SyscallConn()
 	if err != nil {
-		return unseen
+		return unmeasurable
 	}
-	segments := unseen
+	segments := unmeasurable
 	_ = raw.Control(func(fd uintptr) { // a closed connection has none
 		if info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
 			segments = float64(info.Data_segs_in)

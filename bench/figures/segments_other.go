@@ -5,4 +5,4 @@ package figures
 import "net"
 
 // receivedSegments is known on Linux only.
-func receivedSegments(*net.TCPConn) float64 { return unseen }
+func receivedSegments(*net.TCPConn) float64 { return unmeasurable }

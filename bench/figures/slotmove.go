@@ -34,8 +34,8 @@ func movedFigure(id, title string) result.Figure {
 	return result.Figure{ID: id, Title: title, Unit: "keys/s", MoreIsBetter: true}
 }
 
-// readsMeanwhile measures the time of a GET on the two primaries while keys move between them.
-var readsMeanwhile = group{
+// readsDuringMove measures the time of a GET on the two primaries while keys move between them.
+var readsDuringMove = group{
 	name: "reads-meanwhile", optional: true, needsCluster: true, trials: 24, estimate: 10 * time.Second,
 	figures: []result.Figure{
 		{ID: "slot/reads-source", Title: "p99 of GET at the source of MIGRATE of 1000 keys", Unit: "ns"},

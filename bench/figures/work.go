@@ -28,7 +28,7 @@ var work = group{
 		{ID: "work/reads-p1", Title: "read system calls of the server for a GET", Unit: "1"},
 		{ID: "work/reads-p16", Title: "read system calls of the server for 16 GETs in a pipeline", Unit: "1"},
 		{ID: "work/segments-p16", Title: "TCP segments with the replies to 16 GETs in a pipeline", Unit: "1"},
-		{ID: "work/bus-frame", Title: "bytes of a bus frame besides its gossip", Unit: "bytes"},
+		{ID: "work/bus-frame", Title: "bytes of a bus message without gossip", Unit: "bytes"},
 		{ID: "work/slot-trips", Title: "round trips that move a slot of 10 keys", Unit: "1"},
 	},
 	trials: 3, estimate: 4 * time.Second,
@@ -91,7 +91,7 @@ func (l *twoPrimaries) trial(ctx context.Context) ([]float64, error) {
 	// reach our listener
 	if l.server.PID(0) == 0 {
 		trips, err := l.move(ctx)
-		return []float64{unseen, unseen, unseen, unseen, trips}, err
+		return []float64{unmeasurable, unmeasurable, unmeasurable, unmeasurable, trips}, err
 	}
 	single, _, err := l.count(1)
 	if err != nil {
@@ -103,7 +103,7 @@ func (l *twoPrimaries) trial(ctx context.Context) ([]float64, error) {
 	}
 	frame, err := l.frame(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("meeting a node of ours: %w", err)
+		return nil, fmt.Errorf("sending CLUSTER MEET for a fake peer: %w", err)
 	}
 	trips, err := l.move(ctx)
 	return []float64{single, batch, segments, frame, trips}, err
@@ -111,8 +111,8 @@ func (l *twoPrimaries) trial(ctx context.Context) ([]float64, error) {
 
 // count sends batches, and returns the server's read calls and the received TCP segments for each.
 func (l *twoPrimaries) count(depth int) (reads, segments float64, err error) {
-	const patience = 30 * time.Second
-	if err := l.conn.SetDeadline(time.Now().Add(patience)); err != nil {
+	const timeout = 30 * time.Second
+	if err := l.conn.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, 0, err
 	}
 	request := []byte(strings.Repeat(string(wire.AppendCommand(nil, "GET", l.key)), depth))
@@ -142,7 +142,7 @@ func (l *twoPrimaries) count(depth int) (reads, segments float64, err error) {
 func readCalls(pid int) float64 {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
 	if err != nil {
-		return unseen
+		return unmeasurable
 	}
 	for line := range strings.Lines(string(text)) {
 		if rest, found := strings.CutPrefix(line, "syscr:"); found {
@@ -151,18 +151,18 @@ func readCalls(pid int) float64 {
 			}
 		}
 	}
-	return unseen
+	return unmeasurable
 }
 
 // frame makes the node meet a listener, and returns the length of its first frame, without gossip.
 func (l *twoPrimaries) frame(ctx context.Context) (float64, error) {
-	const patience = 10 * time.Second
+	const timeout = 10 * time.Second
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return 0, err
 	}
 	defer listener.Close()
-	if err := listener.(*net.TCPListener).SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := listener.(*net.TCPListener).SetDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, err
 	}
 	_, port, err := rig.SplitAddr(listener.Addr().String())
@@ -178,7 +178,7 @@ func (l *twoPrimaries) frame(ctx context.Context) (float64, error) {
 		return 0, err
 	}
 	defer link.Close()
-	if err := link.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := link.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, err
 	}
 	if _, serves := secure.In(ctx).Peer(); serves != nil {

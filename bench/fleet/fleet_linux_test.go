@@ -140,9 +140,9 @@ func TestInvalidWorker(t *testing.T) {
 	p.Start = time.Now().Add(200 * time.Millisecond).UTC()
 	_, paths := work(t, p)
 	for want, spoil := range map[string]func(r *Report){
-		"began 3s after the start": func(r *Report) { r.Began = p.Start.Add(3 * time.Second) },
-		"was ended after 500ms":    func(r *Report) { r.Interrupted, r.Elapsed = true, 500*time.Millisecond },
-		"was the bottleneck":       func(r *Report) { r.OwnCPU = r.Elapsed },
+		"started 3s late":             func(r *Report) { r.Began = p.Start.Add(3 * time.Second) },
+		"was interrupted after 500ms": func(r *Report) { r.Interrupted, r.Elapsed = true, 500*time.Millisecond },
+		"was the bottleneck":          func(r *Report) { r.OwnCPU = r.Elapsed },
 	} {
 		reports := read(t, paths)
 		reports[1].Host = "elsewhere"
@@ -187,16 +187,16 @@ func TestPlan(t *testing.T) {
 	}
 	for want, text := range map[string]string{
 		"line 1":                "adrs: [a:1]",
-		"names no addrs":        "workers: 1",
+		"has no addrs":          "workers: 1",
 		"no start":              "{addrs: [a:1], workers: 2}",
 		"3 shares for 1":        "{addrs: [a:1], shares: [1, 2, 3]}",
 		"a share of 0":          "{addrs: [a:1], shares: [0]}",
-		"a rate of -1":          "{addrs: [a:1], rate: -1}",
+		"invalid rate of -1":    "{addrs: [a:1], rate: -1}",
 		"0 connections":         "{addrs: [a:1], connections: 0}",
 		"unknown key dist":      "{addrs: [a:1], distribution: normal}",
 		"choose a second":       "{addrs: [a:1], duration: 1ms}",
 		"0 workers":             "{addrs: [a:1], workers: 0}",
-		"this is no plan":       "[1, 2]",
+		"invalid plan":          "[1, 2]",
 		"a share of reads of 2": `{"addrs": ["a:1"], "reads": 2}`,
 	} {
 		p, err := parsePlan([]byte(text))

@@ -41,7 +41,7 @@ func checkSameRun(reports []*Report) error {
 		switch {
 		case !r.Plan.equal(plan):
 			return fmt.Errorf(
-				"workers %d and %d had different plans, or a different start: they are no parts of one run",
+				"workers %d and %d had different plans or start times: they are not part of the same run",
 				reports[0].Index, r.Index)
 		case i > 0 && r.Index == reports[i-1].Index:
 			return fmt.Errorf("there are two reports of worker %d", r.Index)
@@ -109,15 +109,15 @@ func (r *Report) invalidReason(bottleneck string) string {
 	var why []string
 	if late := r.lateStart(); late > time.Duration(MaxLateStart*float64(r.Plan.Duration)) {
 		why = append(why,
-			fmt.Sprintf("began %v after the start, which is more than %.0f %% of the time",
+			fmt.Sprintf("started %v late, which is more than %.0f %% of the duration",
 				late.Round(time.Millisecond), 100*MaxLateStart))
 	}
 	if r.Interrupted {
 		why = append(why,
-			fmt.Sprintf("was ended after %v of %v", r.Elapsed.Round(100*time.Millisecond), r.Plan.Duration))
+			fmt.Sprintf("was interrupted after %v of %v", r.Elapsed.Round(100*time.Millisecond), r.Plan.Duration))
 	}
 	if bottleneck != "" {
-		why = append(why, "spoilt its figures: "+strings.TrimPrefix(bottleneck, "invalid: "))
+		why = append(why, "has invalid results: "+strings.TrimPrefix(bottleneck, "invalid: "))
 	}
 	return strings.Join(why, ", and ")
 }

@@ -67,7 +67,7 @@ func parsePlan(text []byte) (Plan, error) {
 	d := yaml.NewDecoder(bytes.NewReader(text))
 	d.KnownFields(true)
 	if err := d.Decode(&p); err != nil {
-		return Plan{}, fmt.Errorf("this is no plan: %w", err) // the error has the line
+		return Plan{}, fmt.Errorf("invalid plan: %w", err) // the error has the line
 	}
 	p.Start = p.Start.UTC()
 	return p, nil
@@ -77,21 +77,21 @@ func parsePlan(text []byte) (Plan, error) {
 func (p Plan) Validate() error {
 	switch {
 	case len(p.Addrs) == 0:
-		return errors.New("the plan names no addrs: nodes of the cluster, as host:port")
+		return errors.New("the plan has no addrs: list nodes of the cluster as host:port")
 	case p.Workers < 1:
 		return fmt.Errorf("%d workers: choose 1 or more", p.Workers)
 	case len(p.Shares) != 0 && len(p.Shares) != p.Workers:
-		return fmt.Errorf("%d shares for %d workers: name one for each, or none", len(p.Shares), p.Workers)
+		return fmt.Errorf("%d shares for %d workers: give one for each, or none", len(p.Shares), p.Workers)
 	case p.Duration < time.Second:
 		return fmt.Errorf("a duration of %v: choose a second or more", p.Duration)
 	case p.Start.IsZero() && p.Workers > 1:
 		return errors.New(
-			"the plan has no start: several workers begin at one instant, such as 2026-03-09T14:30:00Z, in the plan " +
-				"or by --start")
+			"the plan has no start: set a common time for all workers, such as 2026-03-09T14:30:00Z, in the plan " +
+				"or with --start")
 	}
 	for _, s := range p.Shares {
 		if !(s > 0) {
-			return fmt.Errorf("a share of %v: it has to be positive", s)
+			return fmt.Errorf("a share of %v: it must be positive", s)
 		}
 	}
 	if p.Rate != 0 {

@@ -27,7 +27,7 @@ func Work(ctx context.Context, p Plan, index int, say func(what string)) (_ *Rep
 		return nil, err
 	}
 	if index < 0 || index >= p.Workers {
-		return nil, fmt.Errorf("worker %d of %d: they are counted from 0", index, p.Workers)
+		return nil, fmt.Errorf("worker %d of %d: indexes start at 0", index, p.Workers)
 	}
 	r := &Report{Schema: Schema, Plan: p, Index: index, Environment: result.NewEnvironment()}
 	r.Host, _ = os.Hostname() // without a name, the index identifies the worker
@@ -72,7 +72,7 @@ func describe(ctx context.Context, addrs []string) (t result.Target, err error) 
 		}
 		err = errors.Join(err, failure)
 	}
-	return t, fmt.Errorf("asking the target what it is: %w", err)
+	return t, fmt.Errorf("getting the version of the target: %w", err)
 }
 
 // take adds the measurements to the report.

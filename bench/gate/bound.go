@@ -10,7 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/stats"
 )
 
-// Kind is the kind of a bound.
+// Kind is the comparison that a bound makes.
 type Kind string
 
 // The kinds, as written in files.
@@ -37,17 +37,17 @@ func parseBound(text string) (Bound, error) {
 		}
 		limit, err := strconv.ParseFloat(strings.TrimSpace(rest), 64)
 		if err != nil || math.IsNaN(limit) || math.IsInf(limit, 0) || limit <= 0 && kind != Exactly || limit < 0 {
-			return Bound{}, fmt.Errorf("%q is no number to keep", rest)
+			return Bound{}, fmt.Errorf("%q is not a valid limit: use a positive number", rest)
 		}
 		return Bound{kind, limit}, nil
 	}
-	return Bound{}, fmt.Errorf("%q is no bound: at least, at most or exactly, and a number", text)
+	return Bound{}, fmt.Errorf("%q is not a bound: write at least, at most or exactly, followed by a number", text)
 }
 
 // judge says whether all values of a range are within the bound, none, or some. slack is a fraction by which the bound
 // is relaxed.
 func (b Bound) judge(low, high, slack float64) result.GateVerdict {
-	keeps := func(v float64) bool {
+	within := func(v float64) bool {
 		switch b.Kind {
 		case AtLeast:
 			return v >= b.Limit*(1-slack)
@@ -56,7 +56,7 @@ func (b Bound) judge(low, high, slack float64) result.GateVerdict {
 		}
 		return v == b.Limit
 	}
-	switch first, last := keeps(low), keeps(high); {
+	switch first, last := within(low), within(high); {
 	case first && last:
 		return result.GatePassed
 	case !first && !last && !(b.Kind == Exactly && low < b.Limit && b.Limit < high):

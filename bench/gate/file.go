@@ -28,7 +28,7 @@ type Gate struct {
 	// To is the required base; empty: any.
 	To    string
 	Bound Bound
-	// Aim is a goal beyond the bound, which does not affect the verdict; zero: none.
+	// Aim is a stricter bound that does not affect the verdict; zero: none.
 	Aim  Bound
 	Line int // in the file
 }
@@ -67,7 +67,7 @@ var keys = map[string]func(g *Gate, text string) error{
 
 func (g *Gate) setBound(text string) (err error) {
 	if g.Bound != (Bound{}) {
-		return errors.New("a second bound; a gate has one, ratio or value")
+		return errors.New("a second bound; a gate has either ratio or value")
 	}
 	g.Bound, err = parseBound(text)
 	return err
@@ -160,19 +160,19 @@ func (g *Gate) validate() error {
 	case g.Name == "":
 		return errors.New("the gate has no name")
 	case (g.Series == "") == (g.Figure == ""):
-		return errors.New("a gate is about a series or about a figure: name one of them")
+		return errors.New("a gate needs a series or a figure: name one of them")
 	case (g.Series == "") != (g.Metric == ""):
 		return fmt.Errorf("series and metric belong together (metrics: %s)", names(duet.Metrics))
 	case g.Bound == Bound{}:
 		return errors.New("the gate has no bound: ratio or value, such as \"at least 1.2\"")
 	case g.Series != "" && !g.IsRatio:
-		return errors.New("a series is judged by ratio: its values are those of the machine and the hour")
+		return errors.New("the absolute values of a series depend on the machine: use ratio")
 	case g.IsRatio && g.Bound.Kind == Exactly:
-		return errors.New("a ratio has an interval, and is never exactly anything: at least, or at most")
+		return errors.New("a ratio has an interval and cannot be exact: use at least or at most")
 	case g.Aim != Bound{} && g.Aim.Kind != g.Bound.Kind:
-		return fmt.Errorf("the aim goes beyond the bound, so it begins with %q as well", g.Bound.Kind)
+		return fmt.Errorf("the aim must begin with %q, like the bound", g.Bound.Kind)
 	case !g.IsRatio && g.To != "":
-		return errors.New("a value is not compared: to belongs to ratio")
+		return errors.New("the key to needs ratio, not value")
 	}
 	return nil
 }

@@ -83,18 +83,18 @@ func TestParseRefuses(t *testing.T) {
 		{item("series: get-p1"), "g.yaml:2: series and metric belong together"},
 		{item("series: get-p1\n    metric: speed"), `g.yaml:4: metric: unknown metric "speed" (known: throughput`},
 		{item("series: get-p1\n    metric: p99\n    ratio: 1.2"),
-			`g.yaml:5: ratio: "1.2" is no bound: at least, at most or exactly`},
-		{item("series: get-p1\n    metric: p99\n    ratio: at least fast"), `g.yaml:5: ratio: "fast" is no number`},
-		{item("series: get-p1\n    metric: p99\n    ratio: at least -1"), `"-1" is no number to keep`},
-		{item("series: get-p1\n    metric: p99\n    ratio: exactly 1"), "never exactly anything"},
-		{item("series: get-p1\n    metric: p99\n    value: at most 1"), "judged by ratio"},
+			`g.yaml:5: ratio: "1.2" is not a bound: write at least, at most or exactly`},
+		{item("series: get-p1\n    metric: p99\n    ratio: at least fast"), `g.yaml:5: ratio: "fast" is not a valid limit`},
+		{item("series: get-p1\n    metric: p99\n    ratio: at least -1"), `"-1" is not a valid limit: use a positive number`},
+		{item("series: get-p1\n    metric: p99\n    ratio: exactly 1"), "cannot be exact"},
+		{item("series: get-p1\n    metric: p99\n    value: at most 1"), "use ratio"},
 		{item("series: get-p1\n    metric: p99"), "no bound"},
 		{item("figure: x\n    series: get-p1"), "name one of them"},
 		{item("value: at most 1"), "name one of them"},
 		{item("figure: x\n    value: at most 1\n    ratio: at most 1"), "g.yaml:5: ratio: a second bound"},
-		{item("figure: x\n    value: at most 1\n    to: base"), "to belongs to ratio"},
-		{item("figure: x\n    value: at most 2\n    aim: at least 1"), `the aim goes beyond the bound, so it begins with "at most"`},
-		{item("figure: x\n    value: at most 2\n    aim: fast"), `g.yaml:5: aim: "fast" is no bound`},
+		{item("figure: x\n    value: at most 1\n    to: base"), "to needs ratio"},
+		{item("figure: x\n    value: at most 2\n    aim: at least 1"), `the aim must begin with "at most"`},
+		{item("figure: x\n    value: at most 2\n    aim: fast"), `g.yaml:5: aim: "fast" is not a bound`},
 		{item("figure: [x]"), "g.yaml:3: figure must be a non-empty string"},
 		{"gates:\n  - figure: x\n    value: at most 1\n", "g.yaml:2: the gate has no name"},
 		{ratioGate + strings.TrimPrefix(ratioGate, "gates:\n"), `g.yaml:3: the name "a" is already used in line 2`},
@@ -121,7 +121,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// An interval passes if all of it is within the bound relaxed by 3 %, fails if none of it is, and is undecided
+// An interval passes if all of it is within the bound relaxed by 3 %, fails if none of it is, and is inconclusive
 // otherwise.
 func TestBounds(t *testing.T) {
 	for _, c := range []struct {
@@ -192,13 +192,13 @@ func TestJudge(t *testing.T) {
 		words string
 	}{
 		"kept": {series, same, result.GatePassed,
-			"1.200 times [1.100, 1.300] in 20 pairs; asked for is at least 1.1 (less 3 %)"},
+			"1.200 times [1.100, 1.300] in 20 pairs; required: at least 1.1 (with a tolerance of 3 %)"},
 		"kept, beyond the aim": {aiming(1.05), same, result.GatePassed, "the aim, at least 1.05, is reached"},
 		"kept, below the aim":  {aiming(1.25), same, result.GatePassed, "the aim, at least 1.25, is not reached"},
-		"not kept":             {bounded(Bound{AtLeast, 1.5}), same, result.GateFailed, "asked for is at least 1.5"},
-		"between":              {bounded(Bound{AtMost, 1.2}), same, result.GateInconclusive, "at most 1.2 (and 3 %)"},
+		"not kept":             {bounded(Bound{AtLeast, 1.5}), same, result.GateFailed, "required: at least 1.5"},
+		"between":              {bounded(Bound{AtMost, 1.2}), same, result.GateInconclusive, "at most 1.2 (with a tolerance of 3 %)"},
 		"counted":              {value(AtMost, 8), same, result.GatePassed, "7.00 to 8.00"},
-		"counted, not kept":    {value(AtMost, 6), same, result.GateFailed, "asked for is at most 6"},
+		"counted, not kept":    {value(AtMost, 6), same, result.GateFailed, "required: at most 6"},
 		"counted, at times":    {value(AtMost, 7), same, result.GateInconclusive, "7.00 to 8.00"},
 		"ratio of counted": {Gate{Figure: "counted", IsRatio: true, Bound: Bound{AtMost, 0.75}}, same,
 			result.GatePassed, "0.750 times"},
@@ -209,11 +209,11 @@ func TestJudge(t *testing.T) {
 		"stolen and counted": {value(AtMost, 8), func(r *result.Result) { r.Environment.StealShare = 0.06 },
 			result.GatePassed, ""},
 		"noise": {series, func(r *result.Result) { r.Series[0].Comparisons[0].High = 1.2 },
-			result.GateInconclusive, "too noisy to judge timing"},
+			result.GateInconclusive, "too noisy to compare timings"},
 		"failing requests": {series, func(r *result.Result) { r.Series[0].Parties[2].Counts.Lost = 3 },
 			result.GateInconclusive, "3 of 9 requests to other 1 failed"},
 		"generator": {series, func(r *result.Result) { r.Series[0].Parties[0].Generator.Invalid = "slow" },
-			result.GateInconclusive, "the generator spoilt"},
+			result.GateInconclusive, "the generator was the bottleneck"},
 		"no comparison": {series,
 			func(r *result.Result) { r.Series[0].Comparisons, r.Series[0].Trouble = nil, "too short" },
 			result.GateInconclusive, "too short"},
@@ -235,7 +235,7 @@ func TestJudge(t *testing.T) {
 	}
 	all := Judge([]Gate{{Figure: "counted", Bound: Bound{AtLeast, 1}}}, sample())
 	if len(all) != 2 || all[0].Target != "base 7" || all[1].Target != "other 1" {
-		t.Errorf("a gate of nobody is for everybody, and judged %+v", all)
+		t.Errorf("a gate without a target must check all targets: %+v", all)
 	}
 }
 

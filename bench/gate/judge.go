@@ -19,17 +19,17 @@ const (
 	MaxNoise = 0.05
 )
 
-// found is the result for a gate and one target.
-type found struct {
-	target    string
-	low, high float64
-	text      string // in words
-	doubt     string // why it is not reliable
-	isTiming  bool
+// finding is the result for a gate and one target.
+type finding struct {
+	target     string
+	low, high  float64
+	text       string // in words
+	unreliable string // why it is not reliable
+	isTiming   bool
 }
 
 // Judge applies gates to a result. If the result lacks what a gate needs, the gate is inconclusive: it never passes
-// unseen.
+// without a measurement.
 func Judge(gates []Gate, r *result.Result) (outcomes []result.Gate) {
 	for _, g := range gates {
 		outcomes = append(outcomes, g.judge(r)...)
@@ -38,7 +38,7 @@ func Judge(gates []Gate, r *result.Result) (outcomes []result.Gate) {
 }
 
 func (g Gate) judge(r *result.Result) (outcomes []result.Gate) {
-	all, missing := g.look(r)
+	all, missing := g.find(r)
 	if len(all) == 0 {
 		return []result.Gate{{Name: g.Name, Measurement: g.Measurement(), Verdict: result.GateInconclusive,
 			Words: "inconclusive: " + missing}}
@@ -50,15 +50,15 @@ func (g Gate) judge(r *result.Result) (outcomes []result.Gate) {
 }
 
 // evaluate judges one finding.
-func (g Gate) evaluate(f found, r *result.Result) result.Gate {
+func (g Gate) evaluate(f finding, r *result.Result) result.Gate {
 	o := result.Gate{Name: g.Name, Measurement: g.Measurement(), Target: f.target, Verdict: result.GateInconclusive}
-	if steal := r.Environment.StealShare; f.doubt == "" && f.isTiming && steal > MaxSteal {
-		f.doubt = fmt.Sprintf(
-			"the machine below took away %.1f %% of the processors' time, and more than %.0f %% spoils timing",
+	if steal := r.Environment.StealShare; f.unreliable == "" && f.isTiming && steal > MaxSteal {
+		f.unreliable = fmt.Sprintf(
+			"the hypervisor took away %.1f %% of the processor time; timings are unreliable above %.0f %%",
 			100*steal, 100*MaxSteal)
 	}
-	if f.doubt != "" {
-		o.Words = "inconclusive: " + f.doubt
+	if f.unreliable != "" {
+		o.Words = "inconclusive: " + f.unreliable
 		return o
 	}
 	widened := slack
@@ -66,14 +66,11 @@ func (g Gate) evaluate(f found, r *result.Result) result.Gate {
 		widened = 0
 	}
 	o.Verdict = g.Bound.judge(f.low, f.high, widened)
-	asked := g.Bound.String()
+	required := g.Bound.String()
 	if g.IsRatio {
-		asked += fmt.Sprintf(" (less %.0f %%)", 100*slack)
-		if g.Bound.Kind == AtMost {
-			asked = strings.Replace(asked, "less", "and", 1)
-		}
+		required += fmt.Sprintf(" (with a tolerance of %.0f %%)", 100*slack)
 	}
-	o.Words = fmt.Sprintf("%s: %s; asked for is %s", o.Verdict, f.text, asked)
+	o.Words = fmt.Sprintf("%s: %s; required: %s", o.Verdict, f.text, required)
 	if g.Aim != (Bound{}) {
 		reached := "not reached"
 		if g.Aim.judge(f.low, f.high, widened) == result.GatePassed {
@@ -84,72 +81,72 @@ func (g Gate) evaluate(f found, r *result.Result) result.Gate {
 	return o
 }
 
-// look finds the quantity in a result, for each target that the gate judges, or says why there is none.
-func (g Gate) look(r *result.Result) (all []found, missing string) {
+// find looks up the quantity in a result, for each target that the gate judges, or says why there is none.
+func (g Gate) find(r *result.Result) (all []finding, missing string) {
 	if g.Figure != "" {
 		for i := range r.Figures {
 			if r.Figures[i].ID == g.Figure {
-				return g.inFigure(r, &r.Figures[i]), "the figure has none of its targets"
+				return g.inFigure(r, &r.Figures[i]), "the figure has no value for the gate's targets"
 			}
 		}
 		return nil, "the result has no figure " + g.Figure
 	}
 	for i := range r.Series {
 		if r.Series[i].ID == g.Series {
-			return g.inSeries(r, &r.Series[i]), "the series has none of its targets"
+			return g.inSeries(r, &r.Series[i]), "the series has no value for the gate's targets"
 		}
 	}
 	return nil, "the result has no series " + g.Series
 }
 
-// calls reports whether a gate names this target, by its text form or by the name that the user gave it.
-func calls(of string, t result.Target) bool { return of == t.Spec || of == t.Name }
+// refersTo reports whether a gate names this target, by its text form or by the name that the user gave it.
+func refersTo(of string, t result.Target) bool { return of == t.Spec || of == t.Name }
 
 // targets returns the names of the targets that the gate judges.
 func (g Gate) targets(r *result.Result) (names []string) {
 	for i, t := range r.Targets {
-		if g.Of != "" && calls(g.Of, t) || g.Of == "" && !(g.IsRatio && i == 0) {
+		if g.Of != "" && refersTo(g.Of, t) || g.Of == "" && !(g.IsRatio && i == 0) {
 			names = append(names, t.Name)
 		}
 	}
 	return names
 }
 
-func (g Gate) inSeries(r *result.Result, s *result.Series) (all []found) {
+func (g Gate) inSeries(r *result.Result, s *result.Series) (all []finding) {
 	for _, name := range g.targets(r) {
-		f := found{target: name, isTiming: true, doubt: "it was not compared"}
+		f := finding{target: name, isTiming: true, unreliable: "it was not compared"}
 		if s.Trouble != "" {
-			f.doubt = s.Trouble
+			f.unreliable = s.Trouble
 		}
 		for i := range s.Comparisons {
 			c := &s.Comparisons[i]
 			if c.Other == name && c.Metric == g.Metric {
-				f.low, f.high, f.text, f.doubt = c.Low, c.High, times(c.Interval), s.Spoilt(c)
+				f.low, f.high, f.text, f.unreliable = c.Low, c.High, times(c.Interval), s.Spoilt(c)
 			}
 		}
-		if noise := halfWidth(baseRepeat(s.Comparisons, g.Metric)); f.doubt == "" && noise > MaxNoise {
-			f.doubt = tooNoisy(noise)
+		if noise := halfWidth(baseRepeat(s.Comparisons, g.Metric)); f.unreliable == "" && noise > MaxNoise {
+			f.unreliable = tooNoisy(noise)
 		}
 		all = append(all, f)
 	}
 	return all
 }
 
-func (g Gate) inFigure(r *result.Result, figure *result.Figure) (all []found) {
+func (g Gate) inFigure(r *result.Result, figure *result.Figure) (all []finding) {
 	for _, name := range g.targets(r) {
 		for i := range figure.Parties {
 			p := &figure.Parties[i]
 			if p.Name != name {
 				continue
 			}
-			f := found{target: name, isTiming: figure.IsTiming()}
+			f := finding{target: name, isTiming: figure.IsTiming()}
 			switch {
 			case p.Missing != "":
-				f.doubt = p.Missing
+				f.unreliable = p.Missing
 			case len(p.Trials) == 0:
-				f.doubt = "it was not measured"
+				f.unreliable = "it was not measured"
 			case g.IsRatio && hasLaterBase(r, figure) && (g.To != "" || i == 0):
-				f.doubt = "the base of this figure is " + figure.Parties[0].Name
+				f.unreliable = "the base of this figure is " + figure.Parties[0].Name
 			case g.IsRatio:
 				f.ratio(figure, p)
 			default:
@@ -171,12 +168,12 @@ func hasLaterBase(r *result.Result, figure *result.Figure) bool {
 }
 
 // ratio compares a party with the base. Counted figures need no interval.
-func (f *found) ratio(figure *result.Figure, p *result.Measured) {
+func (f *finding) ratio(figure *result.Figure, p *result.Measured) {
 	for _, c := range figure.Comparisons {
 		if c.Other == p.Name {
 			f.low, f.high, f.text = c.Low, c.High, times(c.Interval)
 			if noise := halfWidth(baseRepeat(figure.Comparisons, c.Metric)); f.isTiming && noise > MaxNoise {
-				f.doubt = tooNoisy(noise)
+				f.unreliable = tooNoisy(noise)
 			}
 			return
 		}
@@ -184,11 +181,11 @@ func (f *found) ratio(figure *result.Figure, p *result.Measured) {
 	ratio := figure.Ratio(p)
 	switch {
 	case ratio <= 0:
-		f.doubt = "the base has no value that a ratio could be made of"
+		f.unreliable = "the base has no value"
 	case f.isTiming && figure.Trouble != "":
-		f.doubt = figure.Trouble
+		f.unreliable = figure.Trouble
 	case f.isTiming:
-		f.doubt = "there are too few trials for an interval"
+		f.unreliable = "there are too few trials for an interval"
 	}
 	f.low, f.high, f.text = ratio, ratio, fmt.Sprintf("%.3f times", ratio)
 }
@@ -212,7 +209,7 @@ func halfWidth(i stats.Interval) float64 { return math.Sqrt(i.High/i.Low) - 1 }
 
 func tooNoisy(noise float64) string {
 	return fmt.Sprintf(
-		"the base differs from itself by an interval of ±%.1f %%, and more than ±%.0f %% is too noisy to judge timing",
+		"the base differs from itself by ±%.1f %%; more than ±%.0f %% is too noisy to compare timings",
 		100*noise, 100*MaxNoise)
 }
 

@@ -20,11 +20,11 @@ type Options struct {
 	Gates   []Gate
 	// Serving configures series. Duration is the time of one measurement.
 	Serving serving.Options
-	// Budget limits the total time of each measurement. Undecided ones continue until then.
+	// Budget limits the total time of each measurement. Inconclusive ones continue until then.
 	Budget      time.Duration
 	Seed        uint64
 	Destructive bool
-	// Ways say how to connect to servers, and how to secure them.
+	// Ways holds the TLS and password settings.
 	Ways rig.Ways
 	// SlotOf is the reference's hash function; nil: figures that need it are not measured.
 	SlotOf figures.SlotOf
@@ -60,25 +60,25 @@ func CheckTargets(g Gate, specs []string) error {
 	case len(specs) == 0:
 		return errors.New("there are no targets")
 	case g.Of != "" && !slices.ContainsFunc(specs, g.isOf):
-		return fmt.Errorf("it is of %s, and the targets are %s", g.Of, names(specs))
-	case g.To != "" && !means(g.To, specs[0]):
-		return fmt.Errorf("it compares with %s, and the base, which is the first target, is %s", g.To, specs[0])
+		return fmt.Errorf("it applies to %s, but the targets are %s", g.Of, names(specs))
+	case g.To != "" && !matches(g.To, specs[0]):
+		return fmt.Errorf("it compares with %s, but the base (the first target) is %s", g.To, specs[0])
 	case g.IsRatio && (len(specs) == 1 || g.isOf(specs[0]) && !slices.ContainsFunc(specs[1:], g.isOf)):
 		return fmt.Errorf("a ratio needs a target besides the base, %s", specs[0])
 	}
 	return nil
 }
 
-func (g Gate) isOf(text string) bool { return means(g.Of, text) }
+func (g Gate) isOf(text string) bool { return matches(g.Of, text) }
 
-// means reports whether a gate names the target that was given as text: by the whole text, its text form or its name.
-func means(of, text string) bool {
+// matches reports whether a gate names the target that was given as text: by the whole text, its text form or its name.
+func matches(of, text string) bool {
 	name, spec, err := catalog.SplitName(text)
 	return err == nil && (of == text || of == spec || name != "" && of == name)
 }
 
-// Run starts the targets and measures what the gates need, continuing undecided measurements within the budget. If ctx
-// ends, the remaining gates are inconclusive, and there is no error. The result contains all measurements and verdicts.
+// Run starts the targets and measures what the gates need, continuing inconclusive measurements within the budget. If
+// ctx ends, the remaining gates are inconclusive, and there is no error. The result has all measurements and verdicts.
 func Run(ctx context.Context, o Options, r *result.Result, starting func(what string)) (err error) {
 	ctx, done, err := rig.Reaching(ctx, o.Ways)
 	if err != nil {
@@ -109,8 +109,8 @@ type measurement struct{ series, group string }
 
 func (m measurement) String() string { return m.series + m.group }
 
-// of returns the measurement that a gate needs.
-func of(g Gate) measurement {
+// measurementOf returns the measurement that a gate needs.
+func measurementOf(g Gate) measurement {
 	group, _ := figures.GroupOf(g.Figure) // checked by Validate
 	return measurement{g.Series, group}
 }
@@ -119,7 +119,7 @@ func of(g Gate) measurement {
 func (o Options) measurements() (all []measurement) {
 	for _, isSeries := range []bool{false, true} {
 		for _, g := range o.Gates {
-			if m := of(g); (g.Series != "") == isSeries && !slices.Contains(all, m) {
+			if m := measurementOf(g); (g.Series != "") == isSeries && !slices.Contains(all, m) {
 				all = append(all, m)
 			}
 		}
@@ -140,7 +140,7 @@ type runner struct {
 func (m *runner) decide(ctx context.Context, what measurement) error {
 	var gates []Gate
 	for _, g := range m.Gates {
-		if of(g) == what {
+		if measurementOf(g) == what {
 			gates = append(gates, g)
 		}
 	}

@@ -10,14 +10,14 @@ import (
 	"github.com/clusterspec/clusterspec/bench/result"
 )
 
-// Undecided gates are measured again, adding rounds; decided ones are not.
+// Inconclusive gates are measured again, adding rounds; decided ones are not.
 func TestRunRepeatsUndecidedGates(t *testing.T) {
 	// the true ratio is 1, exactly at the bound
-	undecidable := Gate{Name: "undecided", Series: "get-p16", Metric: duet.Throughput, IsRatio: true,
+	atBound := Gate{Name: "at the bound", Series: "get-p16", Metric: duet.Throughput, IsRatio: true,
 		Bound: Bound{AtLeast, 1 / (1 - slack)}}
 	kept := Gate{Name: "kept", Figure: "work/slot-trips", Bound: Bound{Exactly, 7}}
 	broken := Gate{Name: "broken", Figure: "work/reads-p1", Bound: Bound{AtMost, 0.5}}
-	o := options(undecidable, kept, broken)
+	o := options(atBound, kept, broken)
 	o.Budget = time.Hour // the third measurement ends the run, however slow the machine
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -36,7 +36,7 @@ func TestRunRepeatsUndecidedGates(t *testing.T) {
 		t.Fatal(err)
 	}
 	outcomes := r.Gates
-	if len(outcomes) != 5 || outcomes[0].Name != "undecided" || outcomes[1].Verdict != result.GatePassed ||
+	if len(outcomes) != 5 || outcomes[0].Name != "at the bound" || outcomes[1].Verdict != result.GatePassed ||
 		outcomes[3].Verdict != result.GateFailed {
 		t.Errorf("%+v", outcomes)
 	}
@@ -48,7 +48,7 @@ func TestRunRepeatsUndecidedGates(t *testing.T) {
 		t.Errorf("%d turns, %+v", turns, r.Series)
 	}
 	if outcomes[0].Verdict == result.GateInconclusive && turns < 2 {
-		t.Error("the undecided was left undecided after one turn")
+		t.Error("the inconclusive gate was measured only once")
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 	"github.com/clusterspec/clusterspec/bench/rig"
 )
 
-// connectionsLoaded is the measuring time for each number of connections.
-const connectionsLoaded = 1500 * time.Millisecond
+// loadDuration is the measuring time for each number of connections.
+const loadDuration = 1500 * time.Millisecond
 
-// fewestWeighed is the least number of connections whose memory can be measured.
-const fewestWeighed = 100
+// minConnectionsForMemory is the least number of connections whose memory can be measured.
+const minConnectionsForMemory = 100
 
 // byConnections measures the cost of a request for a growing number of busy connections.
 func byConnections(sizes []int) sweep {
@@ -26,7 +26,7 @@ func byConnections(sizes []int) sweep {
 				Unit: "ns", Note: "closed loop, one request at a time on each connection"},
 			{ID: "connections/p99", Title: "latency of a GET, p99", Unit: "ns"},
 			{ID: "connections/memory", Title: "resident memory of a busy connection",
-				Unit: "bytes", Note: "that of few connections is lost among the pages of the process"},
+				Unit: "bytes", Note: "too small to measure with few connections"},
 		},
 		at: loadFrom,
 	}
@@ -61,7 +61,7 @@ func loadFrom(ctx context.Context, s *subject, connections int) ([]float64, erro
 		return nil, err
 	}
 	sample := load.NewSample()
-	g.Run(ctx, connectionsLoaded, nil, sample)
+	g.Run(ctx, loadDuration, nil, sample)
 	after, err := s.server.CPU()()
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func loadFrom(ctx context.Context, s *subject, connections int) ([]float64, erro
 	}
 	full, err := rig.Resident(s.server.PID(0))
 	memory := math.NaN()
-	if grown := full - s.bare; grown > 0 && connections >= fewestWeighed {
+	if grown := full - s.bare; grown > 0 && connections >= minConnectionsForMemory {
 		memory = float64(grown) / float64(connections)
 	}
 	return []float64{float64(after-before) / float64(sample.Answered()), float64(sample.Latency.ValueAtQuantile(99)),

@@ -41,7 +41,7 @@ func (o Options) Validate() error {
 	}{{"nodes", o.Nodes, 200}, {"keys", o.Keys, 50_000_000}, {"connections", o.Connections, 10_000},
 		{"simulated nodes", o.SimulatedNodes, 5000}} {
 		if !slices.IsSorted(sizes.of) {
-			return fmt.Errorf("growth by %s %v: name the sizes in growing order", sizes.what, sizes.of)
+			return fmt.Errorf("growth by %s %v: list the sizes in increasing order", sizes.what, sizes.of)
 		}
 		for _, n := range sizes.of {
 			if n < 1 || n > sizes.most {
@@ -55,12 +55,12 @@ func (o Options) Validate() error {
 // Estimate is the approximate duration.
 func (o Options) Estimate() (total time.Duration) {
 	for _, n := range o.Nodes {
-		total += nodesWatched + 3*time.Second + time.Duration(n)*300*time.Millisecond
+		total += idleDuration + 3*time.Second + time.Duration(n)*300*time.Millisecond
 	}
 	for _, n := range o.Keys {
 		total += 3*time.Second + time.Duration(n)*3*time.Microsecond
 	}
-	total += time.Duration(len(o.Connections)) * 2 * connectionsLoaded
+	total += time.Duration(len(o.Connections)) * 2 * loadDuration
 	total *= time.Duration(len(o.Targets))
 	for _, n := range o.SimulatedNodes {
 		total += time.Duration(n) * time.Duration(n) * simulatedLink
@@ -126,7 +126,7 @@ func (w *sweep) measureAll(ctx context.Context, o Options, starting func(name st
 		}
 		starting(fmt.Sprintf("growth by %s of %s", w.x, spec))
 		if err := w.measure(ctx, &subject{spec: spec, seed: o.Seed}); err != nil {
-			return fmt.Errorf("measuring how %s grows by %s: %w", spec, w.x, err)
+			return fmt.Errorf("measuring the growth of %s by %s: %w", spec, w.x, err)
 		}
 	}
 	if w.name == "nodes" && o.Simulate != nil {

@@ -92,7 +92,7 @@ func TestSimulated(t *testing.T) {
 	o := Options{SimulatedNodes: []int{10, 1000},
 		Simulate: func(nodes int, timeout, watched time.Duration, cpu func() time.Duration) (float64, time.Duration,
 			error) {
-			if timeout != nodesTimeout || watched != nodesWatched || cpu() <= 0 {
+			if timeout != nodesTimeout || watched != idleDuration || cpu() <= 0 {
 				t.Errorf("a node timeout of %v, watched for %v", timeout, watched)
 			}
 			return float64(100 * nodes), time.Duration(nodes), nil

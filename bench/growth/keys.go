@@ -18,8 +18,8 @@ func byKeys(sizes []int) sweep {
 		name: "keys", x: "keys", sizes: sizes,
 		costs: []result.Growth{
 			{ID: "keys/memory", Title: "resident memory of a key",
-				Unit: "bytes", Note: "16-byte keys, 64-byte values; the growth of the process since it was empty, by " +
-					"the number of keys"},
+				Unit: "bytes", Note: "16-byte keys, 64-byte values; memory added since the server was empty, " +
+					"divided by the number of keys"},
 			{ID: "keys/write", Title: "processor time of the server for the SET of a new key, 100 at a time",
 				Unit: "ns"},
 		},
@@ -69,7 +69,7 @@ func (s *subject) start(ctx context.Context) (err error) {
 	}
 	s.name = s.server.Name
 	if s.server.CPU() == nil {
-		return errors.New("the server is no process of this machine, and its memory and processor time cannot be seen")
+		return errors.New("the server is not a local process, so its memory and processor time cannot be measured")
 	}
 	s.bare, err = rig.Resident(s.server.PID(0))
 	return err

@@ -13,8 +13,8 @@ import (
 const (
 	// nodesTimeout is cluster-node-timeout. A node pings every other one at least twice in this time.
 	nodesTimeout = 5 * time.Second
-	// nodesWatched is how long each idle cluster is observed.
-	nodesWatched = 5 * time.Second
+	// idleDuration is how long each idle cluster is observed.
+	idleDuration = 5 * time.Second
 )
 
 // byNodes measures the cost of the cluster bus for each node of an idle cluster of primaries.
@@ -22,11 +22,11 @@ func byNodes(sizes []int) sweep {
 	return sweep{
 		name: "nodes", x: "nodes", sizes: sizes,
 		costs: []result.Growth{
-			{ID: "nodes/bus-bytes", Title: "bytes a second that a node sends on the cluster bus", Unit: "bytes",
+			{ID: "nodes/bus-bytes", Title: "bytes per second that a node sends on the cluster bus", Unit: "bytes",
 				Note: "an idle cluster of primaries, node timeout 5 s; payload, from the kernel's counters of the " +
 					"bus connections"},
-			{ID: "nodes/cpu", Title: "processor time that a node of an idle cluster takes in a second", Unit: "ns",
-				Note: "simulated nodes make no system calls, and those are most of a real node's"},
+			{ID: "nodes/cpu", Title: "processor time per second of a node in an idle cluster", Unit: "ns",
+				Note: "simulated nodes make no system calls, which take most of a real node's time"},
 		},
 		at: watchIdle,
 	}
@@ -44,7 +44,7 @@ func watchIdle(ctx context.Context, s *subject, nodes int) (_ []float64, err err
 	for _, n := range server.Cluster.Nodes() {
 		ports[uint16(n.BusPort())] = true
 	}
-	before, err := look(server, ports)
+	before, err := readUsage(server, ports)
 	if err != nil {
 		return nil, err
 	}
@@ -52,9 +52,9 @@ func watchIdle(ctx context.Context, s *subject, nodes int) (_ []float64, err err
 	select {
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
-	case <-time.After(nodesWatched):
+	case <-time.After(idleDuration):
 	}
-	after, err := look(server, ports)
+	after, err := readUsage(server, ports)
 	if err != nil {
 		return nil, err
 	}
@@ -62,20 +62,20 @@ func watchIdle(ctx context.Context, s *subject, nodes int) (_ []float64, err err
 	return []float64{float64(after.bytes-before.bytes) / nodeSeconds, float64(after.cpu-before.cpu) / nodeSeconds}, nil
 }
 
-// spent is what a cluster has used so far.
-type spent struct {
+// usage is what a cluster has used so far.
+type usage struct {
 	bytes uint64
 	cpu   time.Duration
 }
 
-func look(s *rig.Server, ports map[uint16]bool) (now spent, err error) {
+func readUsage(s *rig.Server, ports map[uint16]bool) (now usage, err error) {
 	for i := range s.Addrs {
 		if s.PID(i) == 0 {
-			return spent{}, errors.New("the nodes are no processes of this machine")
+			return usage{}, errors.New("the nodes are not local processes")
 		}
 		cpu, err := duet.ProcessCPU(s.PID(i))()
 		if err != nil {
-			return spent{}, err
+			return usage{}, err
 		}
 		now.cpu += cpu
 	}

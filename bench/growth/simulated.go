@@ -12,7 +12,7 @@ import (
 // and processor time for the protocol logic, without the system calls of a real node. The cluster is simulated in this
 // process in virtual time; cpu returns the processor time of the process.
 type Simulator func(nodes int, nodeTimeout, watched time.Duration, cpu func() time.Duration) (bytes float64,
-	spent time.Duration, err error)
+	usage time.Duration, err error)
 
 // simulatedName is the name of the simulator's line.
 const simulatedName = "reference, simulated"
@@ -25,13 +25,13 @@ func simulate(ctx context.Context, o Options, starting func(name string), costs 
 			break
 		}
 		starting(fmt.Sprintf("growth by nodes, %d in the simulator", nodes))
-		sent, spent, err := o.Simulate(nodes, nodesTimeout, nodesWatched, ownCPU)
+		sent, usage, err := o.Simulate(nodes, nodesTimeout, idleDuration, ownCPU)
 		if err != nil {
 			return fmt.Errorf("simulating a cluster of %d nodes: %w", nodes, err)
 		}
 		bytes.Points = append(bytes.Points, result.Point{X: float64(nodes), Y: sent})
-		if spent > 0 {
-			cpu.Points = append(cpu.Points, result.Point{X: float64(nodes), Y: float64(spent)})
+		if usage > 0 {
+			cpu.Points = append(cpu.Points, result.Point{X: float64(nodes), Y: float64(usage)})
 		}
 	}
 	costs[0].Lines, costs[1].Lines = append(costs[0].Lines, bytes), append(costs[1].Lines, cpu)

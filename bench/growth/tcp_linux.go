@@ -56,14 +56,14 @@ func addUp(datagram []byte, ports map[uint16]bool) (total uint64, done bool, err
 	for len(datagram) >= unix.SizeofNlMsghdr {
 		length := int(binary.NativeEndian.Uint32(datagram))
 		if length < unix.SizeofNlMsghdr || length > len(datagram) {
-			return total, false, errors.New("the kernel's list of connections makes no sense")
+			return total, false, errors.New("the kernel's list of connections is malformed")
 		}
 		message := datagram[unix.SizeofNlMsghdr:length]
 		switch binary.NativeEndian.Uint16(datagram[4:]) {
 		case unix.NLMSG_DONE:
 			return total, true, nil
 		case unix.NLMSG_ERROR:
-			return total, false, errors.New("the kernel does not tell its connections (sock_diag)")
+			return total, false, errors.New("the kernel refuses to list its connections (sock_diag)")
 		default:
 			total += acknowledged(message, ports)
 		}

@@ -19,7 +19,7 @@ type Generator struct{}
 // Open returns an error: there is no generator on this system.
 func Open(context.Context, Config) (*Generator, error) {
 	return nil, errors.New(
-		"the load generator is made of Linux system calls (epoll): run the benchmark on Linux, or in a container")
+		"the load generator needs epoll: run the benchmark on Linux, or in a container")
 }
 
 // Run does nothing.

@@ -89,7 +89,7 @@ func TestFillFailsWhenAWriteIsRefused(t *testing.T) {
 		return honest(s, args)
 	})
 	if err := open(t, reads(f)).Fill(t.Context()); err == nil ||
-		!strings.Contains(err.Error(), `1 answered by OOM; first error "OOM command not allowed"`) {
+		!strings.Contains(err.Error(), `1 failed with OOM; first error "OOM command not allowed"`) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -289,17 +289,17 @@ func TestOpenRefuses(t *testing.T) {
 	f := newFake(t, honest)
 	nobody := newFake(t, func(*session, []string) string { return "*0\r\n" })
 	for want, change := range map[string]func(*Config){
-		"no address":                func(c *Config) { c.Addrs = nil },
-		"0 connections":             func(c *Config) { c.Connections = 0 },
-		"10001 connections":         func(c *Config) { c.Connections = 10001 },
-		"pipeline of 0":             func(c *Config) { c.Pipeline = 0 },
-		"negative":                  func(c *Config) { c.Timeout = -1 },
-		"share of reads":            func(c *Config) { c.Workload.ReadShare = 1.1 },
-		"0 keys":                    func(c *Config) { c.Workload.Keys = 0 },
-		"values of -1 bytes":        func(c *Config) { c.Workload.ValueBytes = -1 },
-		"unknown key distribution":  func(c *Config) { c.Workload.Distribution = "normal" },
-		"serves no slot":            func(c *Config) { c.Addrs = []string{nobody.addr} },
-		"learning who serves which": func(c *Config) { c.Addrs = []string{"127.0.0.1:1"} },
+		"no address":               func(c *Config) { c.Addrs = nil },
+		"0 connections":            func(c *Config) { c.Connections = 0 },
+		"10001 connections":        func(c *Config) { c.Connections = 10001 },
+		"pipeline of 0":            func(c *Config) { c.Pipeline = 0 },
+		"negative":                 func(c *Config) { c.Timeout = -1 },
+		"share of reads":           func(c *Config) { c.Workload.ReadShare = 1.1 },
+		"0 keys":                   func(c *Config) { c.Workload.Keys = 0 },
+		"values of -1 bytes":       func(c *Config) { c.Workload.ValueBytes = -1 },
+		"unknown key distribution": func(c *Config) { c.Workload.Distribution = "normal" },
+		"no assigned slots":        func(c *Config) { c.Addrs = []string{nobody.addr} },
+		"getting the slot map":     func(c *Config) { c.Addrs = []string{"127.0.0.1:1"} },
 	} {
 		config := reads(f)
 		change(&config)

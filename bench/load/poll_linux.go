@@ -28,7 +28,7 @@ type poller struct {
 func newPoller() (*poller, error) {
 	fd, err := unix.EpollCreate1(unix.EPOLL_CLOEXEC)
 	if err != nil {
-		return nil, fmt.Errorf("making an epoll: %w", err)
+		return nil, fmt.Errorf("creating an epoll instance: %w", err)
 	}
 	return &poller{fd: fd}, nil
 }
@@ -89,7 +89,7 @@ func dial(addr string) (fd int, err error) {
 	}
 	fd, err = unix.Socket(family, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return -1, fmt.Errorf("making a socket: %w", err)
+		return -1, fmt.Errorf("creating a socket: %w", err)
 	}
 	if err = unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY, 1); err == nil {
 		err = unix.Connect(fd, to)

@@ -159,7 +159,7 @@ func errorCode(reply []byte) string {
 	return words[0]
 }
 
-// errorText is an error reply as people read it, without its end if it is long.
+// errorText formats an error reply, and truncates a long one.
 func errorText(reply []byte) string {
 	return wire.Value{Kind: wire.Error, Text: strings.Trim(string(reply), "-\r\n")}.Brief()
 }

@@ -48,7 +48,7 @@ type Counts struct {
 // Answered is the number of requests with a correct reply, including misses.
 func (c *Counts) Answered() uint64 { return c.OK + c.Misses }
 
-// Failed is the number of the others.
+// Failed is the number of requests without a correct reply.
 func (c *Counts) Failed() uint64 {
 	failed := c.Wrong + c.Lost + c.Timeouts + c.Unanswered
 	for _, n := range c.Errors {
@@ -57,7 +57,7 @@ func (c *Counts) Failed() uint64 {
 	return failed
 }
 
-// FailedInWords describes the failed requests: "12 answered by LOADING, 3 given up after the timeout".
+// FailedInWords describes the failed requests: "12 failed with LOADING, 3 timed out".
 func (c *Counts) FailedInWords() string {
 	var words []string
 	say := func(n uint64, what string) {
@@ -66,13 +66,13 @@ func (c *Counts) FailedInWords() string {
 		}
 	}
 	for _, code := range slices.Sorted(maps.Keys(c.Errors)) {
-		say(c.Errors[code], "answered by "+code)
+		say(c.Errors[code], "failed with "+code)
 	}
-	say(c.Wrong, "answered by something of another type or length")
+	say(c.Wrong, "had a reply of the wrong type or length")
 	say(c.Lost, "lost with their connection")
-	say(c.Timeouts, "given up after the timeout")
-	say(c.Unanswered, "without an answer when the run ended")
-	say(c.Surplus, "replies that nobody had asked for")
+	say(c.Timeouts, "timed out")
+	say(c.Unanswered, "had no reply when the run ended")
+	say(c.Surplus, "replies had no request")
 	return strings.Join(words, ", ")
 }
 
@@ -115,7 +115,7 @@ type Sample struct {
 	OwnCPU time.Duration
 }
 
-// NewSample makes an empty one.
+// NewSample returns an empty sample.
 func NewSample() *Sample { return &Sample{Latency: NewHistogram(), Lateness: NewHistogram()} }
 
 // Reset empties the sample and keeps its memory.
@@ -154,8 +154,7 @@ func (s *Sample) OwnShare() float64 {
 const (
 	// MaxOwnShare is a fraction of a core. Above it the generator may have been the bottleneck.
 	MaxOwnShare = 0.85
-	// LatenessMargin is how many times longer than the generator's own lateness a latency must be to say something
-	// about the server.
+	// LatenessMargin is the minimum ratio of latency to the generator's lateness for a valid sample.
 	LatenessMargin = 3
 	judgedQuantile = 0.99
 )

@@ -42,7 +42,7 @@ func loadSlots(ctx context.Context, addrs []string) (*slotMap, error) {
 		}
 		errs = append(errs, err)
 	}
-	return nil, fmt.Errorf("learning who serves which slot: %w", errors.Join(errs...))
+	return nil, fmt.Errorf("getting the slot map: %w", errors.Join(errs...))
 }
 
 // askLimit keeps a node that hangs from blocking the search.
@@ -77,7 +77,7 @@ func ask(ctx context.Context, addr string) (*slotMap, error) {
 		}
 	}
 	if len(entries) == 0 {
-		return nil, fmt.Errorf("%s serves no slot and knows nobody who does; assign the slots first", addr)
+		return nil, fmt.Errorf("%s reports no assigned slots; assign the slots first", addr)
 	}
 	return m, nil
 }

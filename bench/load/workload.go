@@ -44,7 +44,7 @@ func (w Workload) validate() error {
 	case w.ValueBytes < 0 || w.ValueBytes > MaxValueBytes:
 		return fmt.Errorf("values of %d bytes: choose 0 to %d", w.ValueBytes, MaxValueBytes)
 	case w.KeysPerRequest < 0 || w.KeysPerRequest > MaxKeysPerRequest:
-		return fmt.Errorf("%d keys a request: choose 1 to %d", w.KeysPerRequest, MaxKeysPerRequest)
+		return fmt.Errorf("%d keys per request: choose 1 to %d", w.KeysPerRequest, MaxKeysPerRequest)
 	case w.Distribution != DistributionUniform && w.Distribution != DistributionZipfian:
 		return fmt.Errorf("unknown key distribution %q (known: %s, %s)", w.Distribution, DistributionUniform,
 			DistributionZipfian)

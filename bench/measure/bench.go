@@ -38,9 +38,9 @@ type Options struct {
 	Growth  growth.Options
 	// Gates judge the result, which records the verdicts.
 	Gates []gate.Gate
-	// Destructive allows writing to a cluster that existed before.
+	// Destructive allows writing to a cluster that is already running.
 	Destructive bool
-	// Ways say how to connect to servers, and how to secure them.
+	// Ways holds the TLS and password settings.
 	Ways rig.Ways
 	// Suite and Command are recorded in the result: the version of this program and its command line.
 	Suite   string
@@ -70,7 +70,7 @@ func DefaultOptions() Options {
 // Validate checks the options without starting anything.
 func (o Options) Validate() error {
 	if len(o.Targets) == 0 {
-		return errors.New("no target is named; --target redis-server --target reference compares these two")
+		return errors.New("no target given; --target redis-server --target reference compares these two")
 	}
 	for _, name := range o.Parts {
 		if !slices.Contains(Parts(), name) {

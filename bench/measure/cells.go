@@ -42,7 +42,7 @@ func figureRows(f *result.Figure) (rows [][]string) {
 }
 
 func timelineTitle(t *result.Timeline) string {
-	return t.Target + " under change: " + t.Setting()
+	return t.Target + " during cluster changes: " + t.Setting()
 }
 
 func phaseCells(p *result.Phase) []string {

@@ -16,7 +16,7 @@ type Console struct{ Text, Progress io.Writer }
 
 func (c *Console) Starting(name string, elapsed, estimate time.Duration) {
 	left := max(estimate-elapsed, time.Second).Round(time.Second)
-	fmt.Fprintf(c.Progress, "%s (%v passed, about %v left)\n", name, elapsed.Round(time.Second), left)
+	fmt.Fprintf(c.Progress, "%s (%v elapsed, about %v left)\n", name, elapsed.Round(time.Second), left)
 }
 
 func (c *Console) Series(s *result.Series)     { WriteSeries(c.Text, s) }

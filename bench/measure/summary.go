@@ -14,7 +14,7 @@ func Summary(r *result.Result) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Benchmark\n\n")
 	if r.Interrupted {
-		fmt.Fprintf(&b, "**The run was ended early; this is what was measured until then.**\n\n")
+		fmt.Fprintf(&b, "**The run was interrupted; the results are incomplete.**\n\n")
 	}
 	for i, t := range r.Targets {
 		role := "compared with it"
@@ -77,7 +77,7 @@ func writeGatesMarkdown(b *strings.Builder, gates []result.Gate) {
 		table(others)
 	}
 	if len(passed) > 0 {
-		folded(b, "What passed", func() { table(passed) })
+		folded(b, "Passed gates", func() { table(passed) })
 	}
 }
 
@@ -109,12 +109,12 @@ func writeSeriesMarkdown(b *strings.Builder, s *result.Series) {
 
 func writeMethod(b *strings.Builder, r *result.Result) {
 	e := r.Environment
-	fmt.Fprintf(b, "\n## How\n\n")
+	fmt.Fprintf(b, "\n## Method\n\n")
 	fmt.Fprintf(b, "- One generator loads the targets in turn, in slices of %d ms in random order, with everything "+
 		"answered in between. "+
 		"The ratio is the median of the rounds' ratios, the interval a bootstrap over rounds. The base is measured "+
-		"twice in the same rounds; what it differs "+
-		"from itself by is the noise floor. A difference below that, or below 3 %%, is inconclusive.\n",
+		"twice in the same rounds; its difference "+
+		"from itself is the noise floor. A difference below that, or below 3 %%, is inconclusive.\n",
 		duet.DefaultSlice.Milliseconds())
 	fmt.Fprintf(b, "- Closed loop: each connection sends its next batch when the one before is answered; that finds "+
 		"the throughput at saturation. "+

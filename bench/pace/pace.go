@@ -55,7 +55,7 @@ func mix(seed, n uint64) uint64 {
 // New makes a pacer by name: "uniform" or "poisson".
 func New(name string, perSecond float64, seed uint64) (Pacer, error) {
 	if !(perSecond > 0) || math.IsInf(perSecond, 0) {
-		return nil, fmt.Errorf("a rate of %v requests a second cannot be kept: it has to be positive", perSecond)
+		return nil, fmt.Errorf("invalid rate of %v requests per second: it must be positive", perSecond)
 	}
 	switch name {
 	case "uniform":

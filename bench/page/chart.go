@@ -184,7 +184,7 @@ func draw(title string, x, y axis, lines []line) chart {
 		return px(chartLeft + x.at(p.X)*(chartRight-chartLeft)), px(chartBottom - y.at(p.Y)*(chartBottom-chartTop))
 	}
 	for _, l := range lines {
-		drawn := curve{target: l.target}
+		plotted := curve{target: l.target}
 		var path strings.Builder
 		for _, p := range l.path {
 			at, height := place(p)
@@ -192,11 +192,11 @@ func draw(title string, x, y axis, lines []line) chart {
 		}
 		for _, p := range l.marked {
 			at, height := place(p)
-			drawn.Points = append(drawn.Points,
+			plotted.Points = append(plotted.Points,
 				point{at, height, fmt.Sprintf("%s: %s at %s", l.target.Name, y.format(p.Y), x.format(p.X))})
 		}
-		drawn.Path = path.String()
-		c.Curves = append(c.Curves, drawn)
+		plotted.Path = path.String()
+		c.Curves = append(c.Curves, plotted)
 	}
 	return c
 }

@@ -74,14 +74,14 @@ func (v *view) sweepChart(metric string, points []*result.Series, of func(*resul
 		}
 		lines = append(lines, l)
 	}
-	c := draw("Latency, "+metric, linearAxis("requests answered a second", values(lines, xOf), count),
+	c := draw("Latency, "+metric, linearAxis("replies per second", values(lines, xOf), count),
 		logAxis("latency, "+metric, values(lines, yOf), inUnit("ns")), lines)
 	c.Table = t
 	return c
 }
 
-// grown returns the targets in the charts of growth, including the simulator if it was measured.
-func (v *view) grown(growths []result.Growth) []*target {
+// growthTargets returns the targets in the charts of growth, including the simulator if it was measured.
+func (v *view) growthTargets(growths []result.Growth) []*target {
 	all := slices.Clone(v.Targets)
 	for i := range growths {
 		for _, l := range growths[i].Lines {

@@ -64,8 +64,8 @@ type view struct {
 	Sweeps                  []sweep
 	Timelines               []timelineView
 	Growths                 []chart
-	// Grown are the targets in the charts of growth.
-	Grown []*target
+	// GrowthTargets are the lines in the growth charts.
+	GrowthTargets []*target
 }
 
 // target is a measured target with its number, which determines colour, dash and marker.
@@ -139,7 +139,7 @@ func newView(r *result.Result, files map[string][]byte) *view {
 	for i := range r.Growths {
 		v.Growths = append(v.Growths, v.growth(&r.Growths[i]))
 	}
-	v.Grown = v.grown(r.Growths)
+	v.GrowthTargets = v.growthTargets(r.Growths)
 	v.Headline, v.Summary, v.NotMeasured = v.headline(), v.summary(), v.notMeasured()
 	return v
 }
@@ -204,7 +204,7 @@ func (v *view) headline() string {
 	case 1:
 		return names[0] + ", measured"
 	}
-	return strings.Join(names[1:], ", ") + " beside " + names[0]
+	return strings.Join(names[1:], ", ") + " compared with " + names[0]
 }
 
 // summary counts the findings.
@@ -221,7 +221,7 @@ func (v *view) summary() string {
 		return "Nothing was compared."
 	}
 	return fmt.Sprintf(
-		"Of %d comparisons, %d came out faster or leaner, %d slower or costlier, %d equal and %d inconclusive.",
+		"Of %d comparisons, %d are faster or smaller, %d slower or larger, %d equal and %d inconclusive.",
 		n, total[stats.Faster], total[stats.Slower], total[stats.Equal], total[stats.Inconclusive])
 }
 
@@ -251,7 +251,7 @@ func machine(e *result.Environment) []fact {
 	}
 	steal := fmt.Sprintf("%.1f %% of the processors' time", 100*e.StealShare)
 	if e.StealShare > maxSteal {
-		steal += ": too much to quote these figures; the machine below took it away"
+		steal += ": the hypervisor took too much for reliable results"
 	}
 	return []fact{
 		{"Machine", fmt.Sprintf("%s, %d cores, %s", known(e.CPU), e.Cores, memory), false},

@@ -55,9 +55,9 @@ func TestGolden(t *testing.T) {
 func TestErrorsAreShown(t *testing.T) {
 	page := pageOf(t, sample())
 	for _, want := range []string{
-		"The run was ended early", `class="bad">7.0 % of the processors`, "10 of 1000 requests to elsewhere failed",
+		"The run was interrupted", `class="bad">7.0 % of the processors`, "10 of 1000 requests to elsewhere failed",
 		"2 pairs are too few for an interval", "the generator used 97 % of a core",
-		"it is no process of this machine", "✗ missed", "✓ kept", "not measured",
+		"it is not a local process", "✗ missed", "✓ reached", "not measured",
 		"acme-kv 0.9 stopped at 10 nodes: the cluster did not form",
 		"Ended early: slots moving: MIGRATE is unknown",
 		"exec:./acme-kv --port {port}&#39;",

@@ -55,7 +55,7 @@ func loadOf(s *result.Series) string {
 	if s.Loop == result.LoopOpen {
 		return fmt.Sprintf("%s at %s requests/s", s.Operation, count(math.Round(s.RatePerSecond)))
 	}
-	return fmt.Sprintf("%s, pipeline %d, as fast as it goes", s.Operation, s.Pipeline)
+	return fmt.Sprintf("%s, pipeline %d, at saturation", s.Operation, s.Pipeline)
 }
 
 // percentile formats log10(1/(1-p)) as a percentage: 3 is "99.9".

@@ -37,11 +37,11 @@ type ratioRow struct {
 	Word, Why                           string
 	Plot                                forest
 
-	drawn *drawn
+	plotted *plotted
 }
 
-// drawn has the values for a row's drawing, converted so that more is better.
-type drawn struct{ ratio, low, high, band float64 }
+// plotted has the values for a row's drawing, converted so that more is better.
+type plotted struct{ ratio, low, high, band float64 }
 
 // forest is a row of a forest plot: the noise band around 1, the interval, and the ratio.
 type forest struct {
@@ -80,7 +80,7 @@ func (s forestScale) ticks() (ticks []tick) {
 	return ticks
 }
 
-func (s forestScale) draw(d *drawn) forest {
+func (s forestScale) draw(d *plotted) forest {
 	f := forest{Drawn: true, At: s.at(d.ratio), OffLeft: d.ratio < 1/s.limit, OffRight: d.ratio > s.limit}
 	f.BandFrom = s.at(1 / d.band)
 	f.BandWidth = s.at(d.band) - f.BandFrom
@@ -102,7 +102,7 @@ func (t *ratioTable) finish() *ratioTable {
 	}
 	furthest := 0.0
 	t.eachRow(func(r *ratioRow) {
-		furthest = max(furthest, math.Abs(math.Log(r.drawn.ratio)))
+		furthest = max(furthest, math.Abs(math.Log(r.plotted.ratio)))
 	})
 	for _, t.scale = range forestScales {
 		if math.Log(t.scale.limit) >= furthest {
@@ -110,14 +110,14 @@ func (t *ratioTable) finish() *ratioTable {
 		}
 	}
 	t.Ticks = t.scale.ticks()
-	t.eachRow(func(r *ratioRow) { r.Plot = t.scale.draw(r.drawn) })
+	t.eachRow(func(r *ratioRow) { r.Plot = t.scale.draw(r.plotted) })
 	return t
 }
 
 func (t *ratioTable) eachRow(do func(*ratioRow)) {
 	for i := range t.Groups {
 		for j := range t.Groups[i].Rows {
-			if r := &t.Groups[i].Rows[j]; r.drawn != nil {
+			if r := &t.Groups[i].Rows[j]; r.plotted != nil {
 				do(r)
 			}
 		}
@@ -132,9 +132,9 @@ func (r *ratioRow) compared(c *duet.Comparison, d stats.Direction) {
 	if _, why, found := strings.Cut(c.Words, ": "); found && c.Verdict == stats.Inconclusive {
 		r.Why = why
 	}
-	r.drawn = &drawn{c.Ratio, c.Low, c.High, 1 + max(stats.Tolerance, c.Floor)}
+	r.plotted = &plotted{c.Ratio, c.Low, c.High, 1 + max(stats.Tolerance, c.Floor)}
 	if d == stats.LessIsFaster {
-		r.drawn.ratio, r.drawn.low, r.drawn.high = 1/c.Ratio, 1/c.High, 1/c.Low
+		r.plotted.ratio, r.plotted.low, r.plotted.high = 1/c.Ratio, 1/c.High, 1/c.Low
 	}
 }
 
@@ -174,11 +174,11 @@ func kernelShare(s *result.Series, c *duet.Comparison, other *target) []ratioRow
 		return nil
 	}
 	percent := func(name string) string { return fmt.Sprintf("%.0f %%", 100*shares[name]) }
-	return []ratioRow{{What: "of it in the kernel", Target: other, Base: percent(c.Base), Value: percent(c.Other)}}
+	return []ratioRow{{What: "share of the kernel", Target: other, Base: percent(c.Base), Value: percent(c.Other)}}
 }
 
 var metricWords = map[duet.Metric]string{
-	duet.Throughput: "requests a second", duet.CPU: "processor time a request",
+	duet.Throughput: "requests per second", duet.CPU: "processor time per request",
 	duet.P50: "latency, p50", duet.P99: "latency, p99",
 }
 
@@ -250,7 +250,7 @@ func (v *view) figureRow(f *result.Figure, m *result.Measured) ratioRow {
 		if !f.MoreIsBetter {
 			ratio = 1 / ratio
 		}
-		r.drawn = &drawn{ratio: ratio, band: 1 + stats.Tolerance}
+		r.plotted = &plotted{ratio: ratio, band: 1 + stats.Tolerance}
 	}
 	return r
 }

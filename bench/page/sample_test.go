@@ -42,20 +42,20 @@ func sample() *result.Result {
 		Gates: []result.Gate{
 			{Name: "reads are faster", Measurement: "throughput of get-p16", Target: other,
 				Verdict: result.GatePassed,
-				Words:   "passed: 2.470 times [2.300, 2.600]; asked for is at least 1.15 (less 3 %)"},
+				Words:   "passed: 2.470 times [2.300, 2.600]; required: at least 1.15 (with a tolerance of 3 %)"},
 			{Name: "keys are light", Measurement: "footprint/key", Target: other,
-				Verdict: result.GateFailed, Words: "failed: 190 B; asked for is at most 100"},
+				Verdict: result.GateFailed, Words: "failed: 190 B; required: at most 100"},
 			{Name: "no pauses", Measurement: "p99 of get-p1",
 				Verdict: result.GateInconclusive, Words: "inconclusive: the result has no series get-p1"},
 		},
 		Timelines: []result.Timeline{wholeTimeline(), endedTimeline()},
 		Growths: []result.Growth{
-			{ID: "nodes/bus-bytes", Title: "bytes a second that a node sends on the bus", X: "nodes", Unit: "bytes",
+			{ID: "nodes/bus-bytes", Title: "bytes per second that a node sends on the bus", X: "nodes", Unit: "bytes",
 				Note: "an idle cluster", Lines: []result.Line{
 					{Name: base, Points: []result.Point{{X: 3, Y: 5000}, {X: 10, Y: 16_000}, {X: 30, Y: 52_000}}},
 					{Name: other, Points: []result.Point{{X: 3, Y: 4000}},
 						Stopped: "at 10 nodes: the cluster did not form"},
-					{Name: third, Stopped: "at 3 nodes: it is no process of this machine"},
+					{Name: third, Stopped: "at 3 nodes: it is not a local process"},
 				}},
 			{ID: "keys/memory", Title: "resident memory of a key", X: "keys", Unit: "bytes", Lines: []result.Line{
 				{Name: base, Points: []result.Point{{X: 1000, Y: 190}}},
@@ -127,7 +127,7 @@ const percentileFile = `       Value     Percentile TotalCount 1/(1-Percentile)
 func figures() []result.Figure {
 	figures := []result.Figure{
 		{ID: "migration/migrate", Title: "keys moved by MIGRATE", Unit: "keys/s", MoreIsBetter: true,
-			Floor: 10_000, FloorSource: "the plan's number"},
+			Floor: 10_000, FloorSource: "the project's limit"},
 		{ID: "footprint/key", Title: "resident memory of a key", Unit: "bytes"},
 	}
 	noise := rand.New(rand.NewPCG(1, 1))
@@ -141,7 +141,7 @@ func figures() []result.Figure {
 			figures[i].Parties = append(figures[i].Parties, m)
 		}
 		figures[i].Parties = append(figures[i].Parties,
-			result.Measured{Name: third, Missing: "it is no process of this machine"})
+			result.Measured{Name: third, Missing: "it is not a local process"})
 		figures[i].Conclude(trials > 1, 1)
 	}
 	return figures

@@ -133,7 +133,7 @@ func (v *view) timeline(t *result.Timeline, c clock) timelineView {
 	perSecond := 1000 / float64(max(1, t.IntervalMillis))
 	y := px(phasesHeight + marksHeight)
 	for _, p := range []panelForm{
-		{"answered a second", answeredHeight, c.answered, false,
+		{"replies per second", answeredHeight, c.answered, false,
 			func(in result.Interval) float64 { return float64(in.Answered) * perSecond }},
 		{"latency, p99", latencyHeight, c.p99, false, func(in result.Interval) float64 {
 			if in.Answered == 0 {
@@ -141,7 +141,7 @@ func (v *view) timeline(t *result.Timeline, c clock) timelineView {
 			}
 			return float64(in.P99)
 		}},
-		{"failed a second", failedHeight, c.failed, true,
+		{"failures per second", failedHeight, c.failed, true,
 			func(in result.Interval) float64 { return float64(in.Failed) * perSecond }},
 	} {
 		made := c.panel(p, t, y+panelGap-6)
@@ -232,7 +232,7 @@ func (c clock) marks(marks []result.Mark) (lines []markLine) {
 
 // phaseTable has a timeline's values by phase.
 func phaseTable(t *result.Timeline) table {
-	all := table{Head: []string{"phase", "took", "requests", "failed", "redirects a request", "p50", "p99",
+	all := table{Head: []string{"phase", "took", "requests", "failed", "redirects per request", "p50", "p99",
 		"worst second", "max", "besides"}}
 	nanos := func(v int64) string { return result.Format(float64(v), "ns") }
 	for i := range t.Phases {

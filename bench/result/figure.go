@@ -37,13 +37,13 @@ type Measured struct {
 	Missing string `json:"missing,omitempty"`
 }
 
-// notSeen is the default reason for a missing value.
-const notSeen = "it is no process of this machine, or cannot do what is measured, or needs less than can be told"
+// notMeasurable is the default reason for a missing value.
+const notMeasurable = "it is not a local process, does not support this, or the value is too small to measure"
 
 // Add adds a trial. NaN means that nothing could be measured.
 func (m *Measured) Add(v float64) {
 	if math.IsNaN(v) {
-		m.Missing = notSeen
+		m.Missing = notMeasurable
 		return
 	}
 	m.Trials = append(m.Trials, v)

@@ -3,7 +3,7 @@ package result
 // Growth is a cost by size, such as bytes on the bus by number of nodes, or memory per key by number of keys.
 type Growth struct {
 	ID    string `json:"id"`    // "nodes/bus-bytes"
-	Title string `json:"title"` // "bytes a second that a node sends on the bus"
+	Title string `json:"title"` // "bytes per second that a node sends on the bus"
 	X     string `json:"x"`     // what grows: "nodes"
 	Unit  string `json:"unit"`  // of the cost
 	Lines []Line `json:"lines"` // one for each target

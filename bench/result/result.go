@@ -150,7 +150,7 @@ func (s *Series) Spoilt(c *duet.Comparison) string {
 		case p.Counts.Failed() > 0 || p.Counts.Surplus > 0:
 			return fmt.Sprintf("%d of %d requests to %s failed", p.Counts.Failed(), p.Counts.Sent, p.Name)
 		case p.Generator.Invalid != "" && c.Metric != duet.CPU:
-			return "the generator spoilt the figures of " + p.Name
+			return "the generator was the bottleneck for " + p.Name
 		}
 	}
 	if c.Metric == duet.P99 {
@@ -172,8 +172,8 @@ func (s *Series) hiddenTail(c *duet.Comparison) string {
 		return ""
 	}
 	return fmt.Sprintf(
-		"slice by slice the p99 is %.2f times, and of all requests together %.2f times: one of them makes pauses "+
-			"that few slices see", c.Ratio, overall)
+		"the p99 ratio is %.2f by slice but %.2f over all requests: one server has pauses "+
+			"that affect few slices", c.Ratio, overall)
 }
 
 func (s *Series) party(name string) *Party {

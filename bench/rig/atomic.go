@@ -84,7 +84,7 @@ func (w atomicCommands) wait(ctx context.Context, addr string) error {
 			return err
 		}
 		if len(reply.Items) == 0 {
-			return fmt.Errorf("%s has no move to tell of", addr)
+			return fmt.Errorf("%s lists no migration", addr)
 		}
 		switch state, _ := reply.Items[0].Get("state"); {
 		case state.Text == w.done:

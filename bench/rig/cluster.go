@@ -47,7 +47,7 @@ func StartCluster(ctx context.Context, spec string, shape Shape) (_ *Server, err
 		}
 	}()
 	if target.IsExisting(s.Cluster) {
-		return nil, fmt.Errorf("%s was there before: this measurement forms a cluster of its own", s.Spec)
+		return nil, fmt.Errorf("%s is already running: this measurement must start its own cluster", s.Spec)
 	}
 	ctx, cancel := context.WithTimeout(ctx, formingLimit)
 	defer cancel()
@@ -140,7 +140,8 @@ func (s *Server) isReady(ctx context.Context, addr string, shape Shape) error {
 		return err
 	}
 	if info["cluster_state"] != "ok" || info["cluster_size"] != strconv.Itoa(shape.Primaries) {
-		return fmt.Errorf("%s says state %q, size %q", addr, info["cluster_state"], info["cluster_size"])
+		return fmt.Errorf("%s has cluster_state %q and cluster_size %q", addr, info["cluster_state"],
+			info["cluster_size"])
 	}
 	replication, err := Info(ctx, addr, "INFO", "replication")
 	if err != nil {

@@ -23,7 +23,7 @@ type Mover struct {
 	Migrating time.Duration
 }
 
-// NewMover connects to both.
+// NewMover connects to both primaries.
 func NewMover(ctx context.Context, from, to string) (_ *Mover, err error) {
 	m := &Mover{}
 	defer func() {
@@ -75,7 +75,7 @@ func (m *Mover) Move(ctx context.Context, slot int) (keys int, err error) {
 	if keys, err = m.moveKeys(ctx, number); err != nil {
 		return keys, err
 	}
-	// tell the new owner first, so that the slot always has one
+	// update the new owner first, so that the slot always has one
 	_, err = m.demand(ctx, m.to, "CLUSTER", "SETSLOT", number, "NODE", m.toID)
 	if err == nil {
 		_, err = m.demand(ctx, m.from, "CLUSTER", "SETSLOT", number, "NODE", m.toID)
@@ -107,7 +107,7 @@ func (m *Mover) moveKeys(ctx context.Context, slot string) (moved int, err error
 			return moved, err
 		}
 		if reply.Text == "NOKEY" {
-			return moved, errors.New("MIGRATE was answered by NOKEY: somebody else removes the keys of slot " + slot)
+			return moved, errors.New("MIGRATE replied NOKEY: another client deletes the keys of slot " + slot)
 		}
 		moved += len(keys.Items)
 	}

@@ -36,7 +36,7 @@ func resolve(ctx context.Context, text string) (name string, t target.Target, er
 func ownProcess(spec string) (target.Target, error) {
 	program, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("finding this program, to start the reference from it: %w", err)
+		return nil, fmt.Errorf("finding this executable to start the reference: %w", err)
 	}
 	return process.New(spec, strconv.Quote(program)+" node {options}")
 }
@@ -58,10 +58,10 @@ type Server struct {
 // Close stops the server.
 func (s *Server) Close() error { return s.Cluster.Close() }
 
-// pidTeller is implemented by nodes that are processes of this machine.
-type pidTeller interface{ PID() int }
+// localProcess is implemented by nodes that are processes of this machine.
+type localProcess interface{ PID() int }
 
-// StartNode starts one node that serves all slots. A cluster that existed before is used as it is, if destructive
+// StartNode starts one node that serves all slots. A cluster that is already running is used as it is, if destructive
 // allows it.
 func StartNode(ctx context.Context, spec string, destructive bool) (_ *Server, err error) {
 	s, err := launch(ctx, spec, target.Topology{Nodes: 1})
@@ -75,8 +75,8 @@ func StartNode(ctx context.Context, spec string, destructive bool) (_ *Server, e
 	}()
 	if target.IsExisting(s.Cluster) && !destructive {
 		return nil, fmt.Errorf(
-			"%s was there before: the benchmark writes keys named key:000000000000 and so on into it; --destructive "+
-				"allows that", s.Spec)
+			"%s is already running: the benchmark writes keys named key:000000000000 and so on to it; --destructive "+
+				"allows this", s.Spec)
 	}
 	if !target.IsExisting(s.Cluster) && !servesKeys(s.Within(ctx), s.Addrs[0]) {
 		if err := serveAllSlots(s.Within(ctx), s.Addrs[0]); err != nil {
@@ -136,7 +136,7 @@ func launch(ctx context.Context, spec string, t target.Topology) (_ *Server, err
 func (s *Server) describe(ctx context.Context) error {
 	description, err := target.DescribeNode(ctx, s.Addrs[0])
 	if err != nil {
-		return fmt.Errorf("asking %s what it is: %w", s.Spec, err)
+		return fmt.Errorf("getting the version of %s: %w", s.Spec, err)
 	}
 	s.Server, s.Version = description.Server, description.Version
 	switch {
@@ -151,8 +151,8 @@ func (s *Server) describe(ctx context.Context) error {
 
 // PID is a node's process id; 0 if it is not a process of this machine.
 func (s *Server) PID(index int) int {
-	if teller, can := s.Cluster.Nodes()[index].(pidTeller); can {
-		return teller.PID()
+	if local, can := s.Cluster.Nodes()[index].(localProcess); can {
+		return local.PID()
 	}
 	return 0
 }
@@ -188,7 +188,7 @@ func serveAllSlots(ctx context.Context, addr string) error {
 	return Poll(ctx, func(ctx context.Context) error {
 		info, err := Info(ctx, addr, "CLUSTER", "INFO")
 		if err == nil && info["cluster_state"] != "ok" {
-			err = fmt.Errorf("%s serves all slots and its cluster is not ok after %v: %v", addr, limit, info)
+			err = fmt.Errorf("%s has all slots, but cluster_state is not ok after %v: %v", addr, limit, info)
 		}
 		return err
 	})

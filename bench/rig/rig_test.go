@@ -11,7 +11,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/process"
 )
 
-// A cluster that existed before is only written to if that is allowed, and never reconfigured.
+// A cluster that is already running is only written to if that is allowed, and never reconfigured.
 func TestExistingClusters(t *testing.T) {
 	redis, err := process.New("redis-server", "redis-server")
 	if err != nil {

@@ -201,7 +201,7 @@ func (c *measured) series() (_ *result.Series, files map[string][]byte, err erro
 			return nil, nil, err
 		}
 		if files[party.IntervalFile], err = c.logs[i].Text(
-			"Latencies in nanoseconds; only the slices of one party of a duet"); err != nil {
+			"Latencies in nanoseconds, in the slices of one target"); err != nil {
 			return nil, nil, err
 		}
 		s.Parties = append(s.Parties, party)

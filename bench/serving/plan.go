@@ -70,11 +70,11 @@ func Workloads() (names []string) {
 // Validate checks the options for a number of targets, without starting anything.
 func (o Options) Validate(targets int) error {
 	if least := duet.TimeFor(stats.BootstrapPairs, targets+1); o.Duration < least {
-		return fmt.Errorf("a duration of %v is too short to compare %d targets: %v at least", o.Duration, targets,
+		return fmt.Errorf("a duration of %v is too short to compare %d targets: use at least %v", o.Duration, targets,
 			least)
 	}
 	if len(o.Pipelines) == 0 {
-		return errors.New("no pipeline depth is named; 1 means none")
+		return errors.New("no pipeline depth given; use 1 for no pipelining")
 	}
 	for _, name := range o.Workloads {
 		if !slices.Contains(Workloads(), name) {

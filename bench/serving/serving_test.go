@@ -84,7 +84,7 @@ func TestSpoiltComparisons(t *testing.T) {
 	}{
 		{"nothing", func(*load.Sample) {}, false, ""},
 		{"the generator was the bottleneck", func(s *load.Sample) { s.OwnCPU = 950 * time.Millisecond }, false,
-			"the generator spoilt the figures of"},
+			"the generator was the bottleneck for"},
 		{"requests failed", func(s *load.Sample) { s.OK, s.Errors = 990, map[string]uint64{"LOADING": 10} }, true,
 			"10 of 1000 requests to"},
 		{"surplus replies", func(s *load.Sample) { s.Surplus = 1 }, true, "0 of 1000 requests to"},

@@ -1,5 +1,5 @@
-// Command speed translates its flags to those of `clusterspec bench --goals` and runs that from this checkout. It exists
-// for scripts and for `make speed ARGS=...`; docs/speed.md lists the equivalent flags.
+// Command speed translates its flags to those of `clusterspec bench --goals` and runs that from this checkout. It
+// exists for scripts and for `make speed ARGS=...`; docs/speed.md lists the equivalent flags.
 package main
 
 import (

@@ -38,7 +38,7 @@ const (
 // finite. Fewer than MinPairs usable pairs are an error. The same seed gives the same interval.
 func Compare(base, other []float64, seed uint64) (Interval, error) {
 	if len(base) != len(other) {
-		return Interval{}, fmt.Errorf("comparing %d measurements with %d: they have to come in pairs",
+		return Interval{}, fmt.Errorf("comparing %d measurements with %d: the numbers must be equal",
 			len(base), len(other))
 	}
 	logs := make([]float64, 0, len(base))

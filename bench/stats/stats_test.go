@@ -118,7 +118,7 @@ func TestCompareRefuses(t *testing.T) {
 		base, other []float64
 		want        string
 	}{
-		{twelve, twelve[1:], "pairs"},
+		{twelve, twelve[1:], "must be equal"},
 		{twelve[1:], twelve[1:], "measure longer"},
 		{twelve, append([]float64{0}, twelve[1:]...), "measure longer"},
 		{twelve, append([]float64{math.NaN()}, twelve[1:]...), "measure longer"},

@@ -68,7 +68,7 @@ func Words(i Interval, floor float64, d Direction) string {
 		}
 		if floor > Tolerance {
 			return fmt.Sprintf("inconclusive: the difference of %.1f %% is below the noise floor of %s, "+
-				"found by comparing a target with itself", 100*difference, bound)
+				"measured by comparing the base with itself", 100*difference, bound)
 		}
 		return fmt.Sprintf("inconclusive: the difference of %.1f %% is below %s, and one above it is not ruled out",
 			100*difference, bound)

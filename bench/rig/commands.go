@@ -43,7 +43,7 @@ func DemandOn(ctx context.Context, at *wire.Conn, args ...string) (wire.Value, e
 
 func refusal(addr string, args []string, reply wire.Value) error {
 	const shown = 4 // words of a long command in an error
-	return fmt.Errorf("%s was answered by %s at %s", strings.Join(args[:min(shown, len(args))], " "),
+	return fmt.Errorf("%s failed with %s at %s", strings.Join(args[:min(shown, len(args))], " "),
 		reply.Brief(), addr)
 }
 
@@ -59,10 +59,10 @@ func Info(ctx context.Context, addr string, args ...string) (map[string]string, 
 // pollInterval is the time between two checks of a node.
 const pollInterval = 10 * time.Millisecond
 
-// Until polls every node until content returns no error.
-func (s *Server) Until(ctx context.Context, content func(ctx context.Context, addr string) error) error {
+// Until polls every node until check returns no error.
+func (s *Server) Until(ctx context.Context, check func(ctx context.Context, addr string) error) error {
 	for _, addr := range s.Addrs {
-		if err := Poll(ctx, func(ctx context.Context) error { return content(ctx, addr) }); err != nil {
+		if err := Poll(ctx, func(ctx context.Context) error { return check(ctx, addr) }); err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // once is why ratios without a confidence interval are shown, but always inconclusive.
-const once = "it is measured once, and has no interval"
+const once = "it was measured once and has no interval"
 
 // inTimelines returns what clients noticed in each phase of a change, and the durations of outages.
 func inTimelines(r *result.Result, specs map[string]string) (all []ratio) {

@@ -8,9 +8,9 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 )
 
-// Ways say how to connect to the servers of a benchmark.
+// Ways holds the TLS and password settings for the servers of a benchmark.
 type Ways struct {
-	// Running is for clusters that run already, unless a URL overrides it.
+	// Running is for clusters that are already running, unless a URL overrides it.
 	Running access.Access
 	// Secure is for servers that the benchmark starts.
 	Secure secure.Means
@@ -19,7 +19,7 @@ type Ways struct {
 // waysKey is the context key for Ways.Running.
 type waysKey struct{}
 
-// Reaching returns a context in which servers are started and reached as w says. close removes the certificates.
+// Reaching returns a context with the TLS and password settings of w. close removes the certificates.
 func Reaching(ctx context.Context, w Ways) (_ context.Context, close func() error, err error) {
 	ctx = context.WithValue(ctx, waysKey{}, w.Running)
 	if w.Secure == (secure.Means{}) {

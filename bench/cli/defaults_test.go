@@ -33,7 +33,8 @@ func TestEmptyRunKeepsLastResult(t *testing.T) {
 func TestDefaultTargetsAreOptional(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	var said strings.Builder
-	if got := present(t.Context(), measure.DefaultOptions().Targets, &said); len(got) != 1 || got[0] != "reference" ||
+	got := availableTargets(t.Context(), measure.DefaultOptions().Targets, &said)
+	if len(got) != 1 || got[0] != "reference" ||
 		!strings.Contains(said.String(), "without redis-server") {
 		t.Errorf("%v, and it says %s", got, said.String())
 	}

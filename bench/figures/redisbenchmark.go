@@ -37,7 +37,7 @@ func benchmarkAt(pipeline, requests int) group {
 		id := fmt.Sprintf("redis-benchmark/%s-p%d", operation, pipeline)
 		title := fmt.Sprintf("redis-benchmark, %s, pipeline %d", strings.ToUpper(operation), pipeline)
 		g.figures = append(g.figures,
-			result.Figure{ID: id, Title: title + ", requests a second", Unit: "requests/s", MoreIsBetter: true},
+			result.Figure{ID: id, Title: title + ", requests per second", Unit: "requests/s", MoreIsBetter: true},
 			result.Figure{ID: id + "-p99", Title: title + ", p99", Unit: "ns"})
 	}
 	return g
@@ -70,7 +70,7 @@ func (b *redisBenchmark) trial(ctx context.Context) (values []float64, err error
 func readBenchmark(text string) (values []float64, err error) {
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil || len(rows) != 3 {
-		return nil, fmt.Errorf("redis-benchmark said %q (%v)", text, err)
+		return nil, fmt.Errorf("unexpected output of redis-benchmark: %q (%v)", text, err)
 	}
 	rate, p99 := slices.Index(rows[0], "rps"), slices.Index(rows[0], "p99_latency_ms")
 	if rate < 0 || p99 < 0 {
@@ -80,12 +80,12 @@ func readBenchmark(text string) (values []float64, err error) {
 	for _, operation := range []string{"GET", "SET"} {
 		at := slices.IndexFunc(rows, func(row []string) bool { return row[0] == operation })
 		if at < 0 {
-			return nil, fmt.Errorf("redis-benchmark said nothing of %s: %q", operation, text)
+			return nil, fmt.Errorf("the output of redis-benchmark has no row for %s: %q", operation, text)
 		}
 		perSecond, err := strconv.ParseFloat(rows[at][rate], 64)
 		millis, err2 := strconv.ParseFloat(rows[at][p99], 64)
 		if err := errors.Join(err, err2); err != nil {
-			return nil, fmt.Errorf("redis-benchmark said %q: %w", text, err)
+			return nil, fmt.Errorf("unexpected output of redis-benchmark: %q: %w", text, err)
 		}
 		values = append(values, perSecond, millis*float64(time.Millisecond))
 	}

@@ -44,7 +44,7 @@ func (s *Series) Notes() (notes []string) {
 				fmt.Sprintf("%s: %d MOVED and %d ASK were followed.", p.Name, p.Counts.Moved, p.Counts.Ask))
 		}
 		if p.Counts.Misses > 0 {
-			notes = append(notes, fmt.Sprintf("%s: %d keys were not there.", p.Name, p.Counts.Misses))
+			notes = append(notes, fmt.Sprintf("%s: %d keys were missing.", p.Name, p.Counts.Misses))
 		}
 		if p.Generator.Invalid != "" {
 			notes = append(notes, fmt.Sprintf("%s: %s.", p.Name, p.Generator.Invalid))

@@ -22,7 +22,7 @@ func writeOverview(b *strings.Builder, r *result.Result) {
 	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprintf(b, "\n## At a glance\n\nRatios to %s. In brackets: this run cannot tell the two apart.\n\n| | "+
+	fmt.Fprintf(b, "\n## At a glance\n\nRatios to %s. A ratio in parentheses is inconclusive.\n\n| | "+
 		"requests/s | CPU/request | p50 | p99 |\n|---|---:|---:|---:|---:|\n",
 		r.Targets[0].Name)
 	for _, row := range rows {
