@@ -19,7 +19,7 @@ import (
 // after the reply. The library takes more time than most servers do. For the server alone, see the figures of the load
 // generator.
 var applications = group{
-	name: "go-redis",
+	name: "go-redis", needsCluster: true,
 	figures: []result.Figure{
 		{ID: "go-redis/get-1", Title: "GET through go-redis, one caller, closed loop", Unit: "ns"},
 		{ID: "go-redis/get-32", Title: "GETs through go-redis, 32 callers, closed loop",
@@ -75,7 +75,7 @@ func (a *application) trial(ctx context.Context) ([]float64, error) {
 func (a *application) get(ctx context.Context) error {
 	value, err := a.library.Get(ctx, applicationKey).Result()
 	if err == nil && len(value) != workBytes {
-		err = fmt.Errorf("go-redis read %d bytes where %d were written", len(value), workBytes)
+		err = fmt.Errorf("go-redis read %d bytes, expected %d", len(value), workBytes)
 	}
 	return err
 }

@@ -22,13 +22,13 @@ func commandGroups() (groups []group) {
 			c.connections = loadConnections
 		}
 		id := fmt.Sprintf("command/%s-p%d", c.id, c.pipeline)
-		groups = append(groups, group{name: id, isMore: true, load: &closedLoop{c.start, c.open},
+		groups = append(groups, group{name: id, optional: true, load: &closedLoop{c.start, c.open},
 			figures: loadFigures(id, fmt.Sprintf("%s, pipeline %d", c.name, c.pipeline))})
 	}
 	return groups
 }
 
-// commandLoad is one of them.
+// commandLoad describes the requests of one command group.
 type commandLoad struct {
 	id, name    string
 	before      []string // requests that prepare the data

@@ -14,7 +14,7 @@ import (
 // Every figure is measured on a real server and has a plausible value.
 func TestAllFigures(t *testing.T) {
 	for _, g := range []group{redirection, migrations, queriesAt(6), work, applications, serverTimes[0], slotMoves,
-		readsMeanwhile} {
+		readsDuringMove} {
 		t.Run(g.name, func(t *testing.T) {
 			g.trials = 1
 			found, err := g.measure(t.Context(), Options{Targets: []string{"redis-server"}, Seed: 1})
@@ -174,6 +174,24 @@ func TestLoads(t *testing.T) {
 				t.Errorf("%s: %d parties, %d comparisons", f.ID, len(f.Parties), len(f.Comparisons))
 			}
 		}
+	}
+}
+
+// Groups that need a cluster leave out standalone targets, and Thorough only extends the noisy groups.
+func TestConfigure(t *testing.T) {
+	all := []string{"standalone", "clustered", "reference"}
+	o := Options{Targets: all, Standalone: all[:1], Thorough: true}
+	if g, o := migrations.configure(o); !slices.Equal(o.Targets, all[1:]) || g.trials != 48 {
+		t.Errorf("migration: %d trials of %q", g.trials, o.Targets)
+	}
+	if _, o := movedReplies.configure(o); o.duration() != 4*DefaultDuration {
+		t.Errorf("MOVED replies: %v", o.duration())
+	}
+	if g, o := footprint.configure(o); !slices.Equal(o.Targets, all) || g.trials != 1 {
+		t.Errorf("footprint: %d trials of %q", g.trials, o.Targets)
+	}
+	if g, o := migrations.configure(Options{Targets: all, Standalone: all}); len(o.Targets) != 3 || g.trials != 6 {
+		t.Errorf("only standalone targets: %d trials of %q", g.trials, o.Targets)
 	}
 }
 

@@ -38,9 +38,9 @@ type Options struct {
 	Growth  growth.Options
 	// Gates judge the result, which records the verdicts.
 	Gates []gate.Gate
-	// Destructive allows writing to a cluster that existed before.
+	// Destructive allows writing to a cluster that is already running.
 	Destructive bool
-	// Ways say how to connect to servers, and how to secure them.
+	// Ways holds the TLS and password settings.
 	Ways rig.Ways
 	// Suite and Command are recorded in the result: the version of this program and its command line.
 	Suite   string
@@ -70,7 +70,7 @@ func DefaultOptions() Options {
 // Validate checks the options without starting anything.
 func (o Options) Validate() error {
 	if len(o.Targets) == 0 {
-		return errors.New("no target is named; --target redis-server --target reference compares these two")
+		return errors.New("no target given; --target redis-server --target reference compares these two")
 	}
 	for _, name := range o.Parts {
 		if !slices.Contains(Parts(), name) {
@@ -206,15 +206,18 @@ func (m *measurement) starting(name string) {
 	m.listen.Starting(name, time.Since(m.begun), m.options.Estimate())
 }
 
-// serving starts one node of each target, records their versions, and measures throughput and latency.
+// serving starts one node of each target, records their versions and modes, and measures throughput and latency.
 func (m *measurement) serving(ctx context.Context) (err error) {
 	servers, stop, err := rig.StartNodes(ctx, m.options.Targets, m.options.Destructive)
 	defer func() { err = errors.Join(err, stop()) }()
 	if err != nil {
 		return err
 	}
-	for _, s := range servers {
+	for i, s := range servers {
 		m.result.Targets = append(m.result.Targets, s.Target)
+		if m.options.measures(PartFigures) && s.IsStandalone(ctx) {
+			m.options.Figures.Standalone = append(m.options.Figures.Standalone, m.options.Targets[i])
+		}
 	}
 	if !m.options.measures(PartServing) {
 		return nil
