@@ -1,5 +1,5 @@
-// Package protocol is the book of the Redis Cluster protocol: its chapters, the requirements in them, and the scenarios
-// that prove each.
+// Package protocol is the book of the Redis Cluster protocol: its chapters, the requirements in them, the scenarios
+// that prove each, and their published results.
 package protocol
 
 import (
@@ -25,27 +25,35 @@ type Chapter struct {
 	Text  string // Markdown
 }
 
+// levels are the levels of requirements and scenarios, the most binding first.
+var levels = []string{"MUST", "SHOULD", "MAY"}
+
 // Requirement is a sentence that a server keeps or breaks.
 type Requirement struct {
 	ID       string // "CLAIM-3"
 	Level    string // "MUST", "SHOULD", "MAY"
-	Since    string // the version of Redis from which on it holds, or nothing
+	Since    string // the first version of Redis with it; "" for all
 	Text     string
-	ProvedBy []string // ids of scenarios, or what their ids begin with up to a slash
+	ProvedBy []string // ids of scenarios, as for --id
 	Chapter  string   // the file
-	Place    int      // among all, in the order of the chapters
+	Place    int      // its index in Requirements
 }
 
-// Proves tells whether the scenario of this id stands behind the requirement.
+// Proves reports whether the scenario with this id proves the requirement.
 func (r Requirement) Proves(scenario string) bool {
-	return slices.ContainsFunc(r.ProvedBy,
-		func(id string) bool { return scenario == id || strings.HasPrefix(scenario, id+"/") })
+	return slices.ContainsFunc(r.ProvedBy, func(id string) bool { return selects(id, scenario) })
 }
+
+// markup matches a link or inline code in Markdown.
+var markup = regexp.MustCompile(`\[([^\]]+)\]\([^)]+\)|` + "`([^`]+)`")
+
+// PlainText returns Text without Markdown.
+func (r Requirement) PlainText() string { return markup.ReplaceAllString(r.Text, "$1$2") }
 
 // chapterLink is a row of the table of contents.
 var chapterLink = regexp.MustCompile(`(?m)^\| \[[^\]]+\]\(([a-z-]+\.md)\)`)
 
-// Chapters are all pages: the contents first, then the chapters in the order of its table.
+// Chapters returns all pages: the contents first, then the chapters in the order of its table.
 func Chapters() ([]Chapter, error) {
 	first, err := readChapter(contents)
 	if err != nil {
@@ -75,11 +83,11 @@ func readChapter(file string) (Chapter, error) {
 	return Chapter{File: file, Title: title, Text: string(text)}, nil
 }
 
-// paragraph is how a requirement is written: its id, its level, what it says, and on a line of its own what proves it.
+// paragraph matches a requirement: its id, level and text, then its scenarios on a new line.
 var paragraph = regexp.MustCompile(
 	`(?s)^\*\*\[([A-Z]+-[0-9]+)\]\*\* (MUST|SHOULD|MAY)(?:, since ([0-9.]+))?: (.+)\nProved by: (.+)$`)
 
-// Requirements are those of all chapters, in order.
+// Requirements returns those of all chapters, in order.
 func Requirements() ([]Requirement, error) {
 	chapters, err := Chapters()
 	if err != nil {
@@ -94,8 +102,8 @@ func Requirements() ([]Requirement, error) {
 			m := paragraph.FindStringSubmatch(strings.TrimSpace(text))
 			if m == nil {
 				return nil, fmt.Errorf(
-					"%s: a requirement has the form \"**[ID-1]** MUST: what it says\", then \"Proved by: "+
-						"scenarios\"; this has not: %.60q", chapter.File, text)
+					"%s: invalid requirement %.60q: write \"**[ID-1]** MUST: text\", then \"Proved by: ids\" on "+
+						"a new line", chapter.File, text)
 			}
 			all = append(all,
 				Requirement{ID: m[1], Level: m[2], Since: m[3], Text: oneLine(m[4]),
@@ -105,7 +113,7 @@ func Requirements() ([]Requirement, error) {
 	return all, nil
 }
 
-// known are the requirements, read once: they are part of the program.
+// known reads the embedded requirements once.
 var known = sync.OnceValue(func() []Requirement {
 	all, err := Requirements()
 	if err != nil {
@@ -114,7 +122,7 @@ var known = sync.OnceValue(func() []Requirement {
 	return all
 })
 
-// ProvedBy are the requirements that the scenario of this id stands behind.
+// ProvedBy returns the requirements that the scenario with this id proves.
 func ProvedBy(scenario string) []Requirement {
 	var found []Requirement
 	for _, r := range known() {
@@ -125,7 +133,7 @@ func ProvedBy(scenario string) []Requirement {
 	return found
 }
 
-// Find returns the requirement of this id, in any letter case.
+// Find returns the requirement with this id, in any letter case.
 func Find(id string) (Requirement, bool) {
 	at := slices.IndexFunc(known(), func(r Requirement) bool { return strings.EqualFold(r.ID, id) })
 	if at < 0 {

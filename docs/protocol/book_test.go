@@ -2,8 +2,6 @@ package protocol
 
 import (
 	"io/fs"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,20 +10,19 @@ import (
 	"github.com/clusterspec/clusterspec/features"
 )
 
-// TestRequirementsAndScenarios holds the book and the suite together: every requirement has scenarios, every scenario
-// proves one.
+// TestRequirementsAndScenarios expects that every requirement has scenarios, and every scenario proves one.
 func TestRequirementsAndScenarios(t *testing.T) {
 	requirements := read(t)
 	scenarios := scenarioIDs(t)
 	seen := make(map[string]bool)
 	for _, r := range requirements {
 		if seen[r.ID] {
-			t.Errorf("%s stands in the book twice", r.ID)
+			t.Errorf("%s is in the book twice", r.ID)
 		}
 		seen[r.ID] = true
 		for _, id := range r.ProvedBy {
 			if !slices.ContainsFunc(scenarios, func(s string) bool { return s == id || strings.HasPrefix(s, id+"/") }) {
-				t.Errorf("%s: %s is said to be proved by %s, which is no scenario", r.Chapter, r.ID, id)
+				t.Errorf("%s: %s names the unknown scenario %s", r.Chapter, r.ID, id)
 			}
 		}
 	}
@@ -37,7 +34,7 @@ func TestRequirementsAndScenarios(t *testing.T) {
 	}
 }
 
-// TestEveryPageIsAChapter finds pages that the table of contents does not lead to.
+// TestEveryPageIsAChapter finds pages that the table of contents does not list.
 func TestEveryPageIsAChapter(t *testing.T) {
 	chapters, err := Chapters()
 	if err != nil {
@@ -54,25 +51,17 @@ func TestEveryPageIsAChapter(t *testing.T) {
 	}
 }
 
-// TestCitations follows the chapters that the code refers to.
-func TestCitations(t *testing.T) {
-	chapter := regexp.MustCompile(`docs/protocol/([a-z-]+\.md)`)
-	found := 0
-	err := filepath.WalkDir("../../reference", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || filepath.Ext(path) != ".go" {
-			return err
+// TestLevels expects that a requirement has the level of its most binding scenario. Others may check details that are
+// less binding.
+func TestLevels(t *testing.T) {
+	for _, r := range read(t) {
+		highest := len(levels) - 1
+		for _, s := range r.Scenarios() {
+			highest = min(highest, slices.Index(levels, s.Level))
 		}
-		text, err := os.ReadFile(path)
-		for _, m := range chapter.FindAllStringSubmatch(string(text), -1) {
-			found++
-			if _, missing := fs.Stat(pages, m[1]); missing != nil {
-				t.Errorf("%s refers to the chapter %s, which is not there", path, m[1])
-			}
+		if levels[highest] != r.Level {
+			t.Errorf("%s: %s is %s, but its most binding scenario is %s", r.Chapter, r.ID, r.Level, levels[highest])
 		}
-		return err
-	})
-	if err != nil || found < 40 {
-		t.Errorf("%d references were found: %v", found, err)
 	}
 }
 

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -17,12 +18,12 @@ func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "spec [WORD]...",
 		Short: "Print the requirements of the Redis Cluster protocol, or write its description as one page",
-		Example: "  clusterspec spec                      # all requirements\n  clusterspec spec CLAIM-3             " +
-			" # one of them, with the scenarios that prove it\n" +
-			"  clusterspec spec epoch                # those that speak of epochs\n  clusterspec spec --html " +
-			"protocol.html # the whole description, for a browser",
-		Args: func(_ *cobra.Command, words []string) (err error) { // words that fit nothing are a wrong command line
-			found, err = about(words)
+		Example: `  clusterspec spec                      # all requirements
+  clusterspec spec CLAIM-3              # one of them; clusterspec explain CLAIM-3 shows more
+  clusterspec spec epoch                # those that mention epochs
+  clusterspec spec --html protocol.html # the whole description, for a browser`,
+		Args: func(_ *cobra.Command, words []string) (err error) { // no match is a usage error
+			found, err = search(words)
 			return err
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -33,12 +34,12 @@ func Command() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&html, "html", "",
-		"write the whole description into this file, as a page that needs no network")
+		"write the whole description to this file, as a page that works offline")
 	return cmd
 }
 
-// about finds the requirements that fit all the words, or the one that has them as its name.
-func about(words []string) (found []Requirement, err error) {
+// search returns the requirement with this id, or those that contain all the words.
+func search(words []string) (found []Requirement, err error) {
 	all, err := Requirements()
 	if err != nil {
 		return nil, err
@@ -52,12 +53,14 @@ func about(words []string) (found []Requirement, err error) {
 		}
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("no requirement speaks of %q; clusterspec spec lists them all", strings.Join(words, " "))
+		query := strings.Join(words, " ")
+		return nil, cmp.Or(UnknownID(query),
+			fmt.Errorf("no requirement mentions %q; clusterspec spec lists them all", query))
 	}
 	return found, nil
 }
 
-// printRequirements prints them whole if they are few, else a line each.
+// printRequirements prints a line for each, or adds their scenarios if there are few.
 func printRequirements(out io.Writer, found []Requirement) error {
 	const few = 3
 	if len(found) <= few {
@@ -75,7 +78,7 @@ func printRequirements(out io.Writer, found []Requirement) error {
 	return table.Flush()
 }
 
-// When is the level, and from which version on it holds.
+// When returns the level and the first version: "MUST since 7.0".
 func (r Requirement) When() string {
 	if r.Since == "" {
 		return r.Level
