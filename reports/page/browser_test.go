@@ -261,3 +261,14 @@ func TestPageColours(t *testing.T) {
 		b.Keep(page+"#"+at, *screenshots, strings.NewReplacer("/", "-", "=", "-").Replace(at))
 	}
 }
+
+// TestCaseShowsRequirement expects the text of the requirement on a phone, which has no tooltips.
+func TestCaseShowsRequirement(t *testing.T) {
+	b := browsertest.Find(t)
+	address := b.Save(htmlOf(t, sample.Claims())) + "#case=bus/claims/6"
+	const want = "Proves CLAIM-3 (MUST): A slot stays with its owner until another node claims it"
+	if got := onPhone(b, []string{address}, `return document.body.innerText;`); !strings.Contains(got, want) {
+		t.Errorf("the page lacks %q:\n%s", want, got)
+	}
+	b.Keep(address, *screenshots, "requirement")
+}

@@ -101,7 +101,7 @@ func (v *coverage) rulesOf(c *caseView) []*ruleView {
 			func(r *ruleView) bool { return r.Requirement != nil && r.Requirement.ID == requirement.ID })
 		if at < 0 {
 			at = len(v.Rules)
-			v.Rules = append(v.Rules, &ruleView{Requirement: &requirement, Area: c.Area, Rule: requirement.Text})
+			v.Rules = append(v.Rules, &ruleView{Requirement: &requirement, Area: c.Area, Rule: requirement.PlainText()})
 		}
 		rules = append(rules, v.Rules[at])
 	}
