@@ -23,6 +23,7 @@ func WriteExplanation(w io.Writer, r *Report, id string, whole bool) error {
 	p := &explanation{}
 	p.line("%s · %s · %s", c.ID, strings.ToUpper(string(c.Level)), c.Title)
 	p.field("requires", c.Rule)
+	p.field("proves", requirementIDs(id))
 	p.field("source", c.Source)
 	p.field("feature", fmt.Sprintf("%s:%d", c.Feature, c.Line))
 	passed := true

@@ -2,14 +2,18 @@ package cli
 
 import (
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/clusterspec/clusterspec/compose/near"
 	"github.com/clusterspec/clusterspec/docs/protocol"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
@@ -19,49 +23,101 @@ var lastReport = filepath.Join("reports", "out", reports.FileJSON)
 // maxExplained is how many results `explain last` explains.
 const maxExplained = 10
 
+const explainHelp = `Explain a requirement of the protocol, a scenario, or the results of the last run.
+
+  REQUIREMENT  its text, its scenarios, the deliberate errors that they catch, and the released
+               servers that keep it. With a report, also the verdicts of that run.
+  ID           a scenario's result on each target: its steps, the expected and the actual reply,
+               a timeline of requests, bus frames and faults, each node's view of the cluster,
+               and the command to repeat it. Without a report: its title, file and requirements.
+  last         all scenarios that did not pass in the last run.
+
+Exit codes: 0 on success; 4 for a wrong command line, an unknown id or an unreadable report.
+If a target of the run could not be tested, ID and last exit with the code of that run.`
+
 // Explain is `clusterspec explain`.
 func Explain() *cobra.Command {
 	var file string
 	var whole bool
 	cmd := &cobra.Command{
-		Use: "explain ID|REQUIREMENT|last",
-		Short: "Explain a result of the last run: what was required, what happened, what went over the wire, who " +
-			"believed what",
-		Long: "Explain a result of the last run as a page of text: what was required and by whom, the steps with " +
-			"their verdicts, what was expected and what came,\n" +
-			"requests, frames of the bus and faults in the order of time, what each node believed, and the command " +
-			"that runs it again.\n\n" +
-			"`last` explains all that did not pass. A requirement of the protocol, such as CLAIM-3, is explained " +
-			"with the scenarios that prove it and who keeps it.\n\n" +
-			"Exit codes: 0 it is explained, 4 usage, and those of `clusterspec run` where a target of the run was " +
-			"not judged: there is nothing to explain then.",
+		Use:   "explain ID|REQUIREMENT|last",
+		Short: "Explain a requirement, a scenario, or the results of the last run",
+		Long:  explainHelp,
 		Example: "  clusterspec explain last\n  clusterspec explain CLAIM-3\n  clusterspec explain " +
 			"redirection/moved/1 --report reports/out/report.json",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			id, isDefault := args[0], !cmd.Flags().Changed("report")
+			if _, err := os.Stat(file); err != nil && isDefault && id != "last" {
+				return explainWithoutReport(cmd.OutOrStdout(), id)
+			}
 			report, err := readReport(file)
-			if requirement, ok := protocol.Find(args[0]); ok && (err == nil || !cmd.Flags().Changed("report")) {
-				return reports.WriteRequirement(cmd.OutOrStdout(), requirement, report) // without a run, the text alone
-			}
-			if err != nil {
+			requirement, isRequirement := protocol.Find(id)
+			if isRequirement && err != nil && isDefault {
+				fmt.Fprintf(cmd.ErrOrStderr(), "ignoring the last report: %v\n", err)
+			} else if err != nil {
 				return err
 			}
-			unjudged := reports.WriteUnjudged(cmd.OutOrStdout(), report)
-			ids := args
-			if args[0] == "last" {
-				if ids = notPassed(report); len(ids) == 0 && !unjudged {
-					fmt.Fprintf(cmd.OutOrStdout(), "%s: there is nothing to explain: %s\n", file, tally(report))
-				}
+			if isRequirement {
+				return reports.WriteRequirement(cmd.OutOrStdout(), requirement, report)
 			}
-			if err := explain(cmd, report, ids, whole); err != nil || !unjudged {
-				return err
-			}
-			return &reports.ExitError{Code: report.Exit()}
+			return explainResults(cmd, report, file, id, whole)
 		},
 	}
-	cmd.Flags().StringVar(&file, "report", lastReport, "the report.json to look into, or its folder")
-	cmd.Flags().BoolVar(&whole, "whole", false, "tell of targets that passed as much as of those that did not")
+	cmd.Flags().StringVar(&file, "report", lastReport, "the report.json to read, or its folder")
+	cmd.Flags().BoolVar(&whole, "whole", false, "show details for passing targets too")
 	return cmd
+}
+
+// explainWithoutReport describes a requirement or scenarios by what is built into the program.
+func explainWithoutReport(out io.Writer, id string) error {
+	if requirement, ok := protocol.Find(id); ok {
+		return reports.WriteRequirement(out, requirement, nil)
+	}
+	if group := strings.TrimSuffix(id, "/"); group != "" && len(protocol.Scenarios(group)) > 0 {
+		return reports.WriteScenarios(out, group)
+	}
+	if err := protocol.UnknownID(id); err != nil {
+		return &steps.UsageError{Reason: err.Error()}
+	}
+	known := []string{"last"}
+	for _, s := range protocol.Scenarios("") {
+		known = append(known, s.ID)
+	}
+	return &steps.UsageError{Reason: fmt.Sprintf(
+		"there is no scenario or requirement %q%s; clusterspec list and clusterspec spec show them all", id,
+		text.After("; the nearest: ", near.Word(id, known)))}
+}
+
+// explainResults explains a case of a report, or with "last" all that did not pass.
+func explainResults(cmd *cobra.Command, report *reports.Report, file, id string, whole bool) error {
+	out := cmd.OutOrStdout()
+	unjudged := reports.WriteUnjudged(out, report)
+	ids := []string{id}
+	if id == "last" {
+		if ids = notPassed(report); len(ids) == 0 && !unjudged {
+			fmt.Fprintf(out, "%s: there is nothing to explain: %s\n", file, tally(report))
+		}
+	} else if report.CaseOf(id) == nil {
+		if err := describeMissing(out, id); err != nil {
+			return err
+		}
+	}
+	if err := explain(cmd, report, ids, whole); err != nil || !unjudged {
+		return err
+	}
+	return &reports.ExitError{Code: report.Exit()}
+}
+
+// describeMissing describes a scenario that the report lacks, and rejects the id of an unknown requirement.
+func describeMissing(out io.Writer, id string) error {
+	if err := protocol.UnknownID(id); err != nil {
+		return &steps.UsageError{Reason: err.Error()}
+	}
+	if len(protocol.Scenarios(id)) != 1 {
+		return nil
+	}
+	return reports.WriteScenarios(out, id)
 }
 
 // tally counts the results by verdict: "12 pass, 4 unsupported".
@@ -79,9 +135,9 @@ func tally(report *reports.Report) string {
 // notPassed returns the cases for `last`. Those that did not run come last, since there is little to explain.
 func notPassed(report *reports.Report) []string {
 	var ids []string
-	for _, isBegun := range []bool{true, false} {
+	for _, started := range []bool{true, false} {
 		for _, x := range report.Unsettled() {
-			if isBegun == (x.Verdict != reports.NotRun) && !slices.Contains(ids, x.Case) {
+			if started == (x.Verdict != reports.NotRun) && !slices.Contains(ids, x.Case) {
 				ids = append(ids, x.Case)
 			}
 		}
