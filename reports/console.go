@@ -29,7 +29,7 @@ type ConsoleOptions struct {
 	Color bool
 	// Quiet leaves out the lines during the run, but not the summary.
 	Quiet bool
-	// Succeeds means that the command exits with 0 once the target was judged, whatever the results are. The summary
+	// Succeeds means that the command exits with 0 once the target was tested, whatever the results are. The summary
 	// then names no exit code.
 	Succeeds bool
 }
@@ -144,8 +144,8 @@ func (c *Console) unexpected(b *strings.Builder, r *Report) {
 	for _, group := range []struct {
 		title   string
 		results []Result
-	}{{"unexpected", unexpected}, {"declared, and no longer so", r.Having((*Result).IsStale)},
-		{"broken in the harness", r.Having((*Result).IsBroken)}} {
+	}{{"unexpected", unexpected}, {"stale declaration", r.Having((*Result).IsStale)},
+		{"harness errors", r.Having((*Result).IsBroken)}} {
 		if len(group.results) == 0 {
 			continue
 		}
@@ -162,7 +162,7 @@ func (c *Console) unexpected(b *strings.Builder, r *Report) {
 	for _, t := range r.NotJudged() {
 		// the first line is next to the target's name
 		if _, evidence, has := strings.Cut(text.Printable(t.Reason), "\n"); has {
-			fmt.Fprintf(b, "\n%s\n  %s\n     %s\n", c.strong("could not be judged"), text.OneLine(t.Name, 0),
+			fmt.Fprintf(b, "\n%s\n  %s\n     %s\n", c.strong("could not be tested"), text.OneLine(t.Name, 0),
 				strings.ReplaceAll(evidence, "\n", "\n     "))
 		}
 	}
@@ -175,10 +175,10 @@ func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 	for i := range results {
 		alike[invariantOf(&results[i])]++
 	}
-	shown, left, told := 0, len(results), map[string]bool{}
+	shown, left, listed := 0, len(results), map[string]bool{}
 	for _, x := range results {
 		invariant := invariantOf(&x)
-		if told[invariant] {
+		if listed[invariant] {
 			continue
 		}
 		if shown == maxUnexpectedShown {
@@ -192,7 +192,7 @@ func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 			fmt.Fprintf(b, "     %-9s %s\n", "also",
 				text.Verb(others, "other case", "breaks", "break")+" this invariant")
 			left -= others
-			told[invariant] = true
+			listed[invariant] = true
 		}
 	}
 }
@@ -314,7 +314,7 @@ func (c *Console) rerun(b *strings.Builder, r *Report, dir string) {
 			fmt.Fprintf(b, "rerun   clusterspec run --rerun-failed %s\n", text.ShellQuote(filepath.Join(dir, FileJSON)))
 			return
 		case len(list) > maxRerunIDs:
-			fmt.Fprintf(b, "rerun   %d cases on %s: with a report there is a command for it\n", len(list),
+			fmt.Fprintf(b, "rerun   %d cases on %s: write a report to use --rerun-failed\n", len(list),
 				text.OneLine(t.Name, 0))
 		case len(list) > 0:
 			fmt.Fprintf(b, "rerun   %s\n", text.Printable(r.RerunCommand(t.Text(), list...)))

@@ -49,7 +49,7 @@ func TestDefectTableListsUncaught(t *testing.T) {
 		"1 of 2 deliberate errors are caught by scenarios that redis-server 7.0.15 passes",
 		"| `moved-without-port` | leaves the port out of MOVED | `redirection/moved/1`, `redirection/moved/2` | got " +
 			"MOVED 12182 \\| wanted a port |",
-		"| `invisible` | does what nobody notices | **nobody** |",
+		"| `invisible` | does what nobody notices | **none** |",
 		"## Scenarios that catch nothing\n\n- `setup/meet/1`\n",
 	} {
 		if !strings.Contains(text.String(), want) {

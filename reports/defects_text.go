@@ -29,7 +29,7 @@ func WriteDefectTable(dir string, t *DefectTable) error {
 // WriteDefects writes the table as Markdown: one table per area, then the scenarios that caught nothing.
 func WriteDefects(w io.Writer, t *DefectTable) error {
 	var b strings.Builder
-	b.WriteString("# Who catches what\n\n")
+	b.WriteString("# Deliberate errors and the scenarios that catch them\n\n")
 	fmt.Fprintf(&b, "%d of %s are caught by scenarios that %s passes. Suite %s, %s.\n",
 		len(t.Defects)-len(t.Uncaught()), text.Plural(len(t.Defects), "deliberate error"),
 		markdown(t.Believes()), markdown(t.Suite), t.Started.UTC().Format(time.DateOnly))
@@ -38,10 +38,10 @@ func WriteDefects(w io.Writer, t *DefectTable) error {
 		d := &t.Defects[i]
 		if d.Area != area {
 			area = d.Area
-			fmt.Fprintf(&b, "\n## %s\n\n| defect | what a node with it does | caught by | what is seen |\n| :-- | "+
+			fmt.Fprintf(&b, "\n## %s\n\n| defect | what a node with it does | caught by | first failure |\n| :-- | "+
 				":-- | :-- | :-- |\n", markdown(area))
 		}
-		caught := "**nobody**"
+		caught := "**none**"
 		if d.Caught() {
 			caught = "`" + strings.Join(d.CaughtBy, "`, `") + "`"
 		}
@@ -57,8 +57,8 @@ func WriteDefects(w io.Writer, t *DefectTable) error {
 
 func writeSilent(b *strings.Builder, t *DefectTable) {
 	if !t.All {
-		b.WriteString("\nEach defect met the scenarios of its area first, and no others once it was caught: which " +
-			"scenarios catch nothing is not known.\n")
+		b.WriteString("\nThe run stopped at the first scenarios that caught each defect, so it does not show " +
+			"which scenarios catch nothing.\n")
 		return
 	}
 	fmt.Fprintf(b, "\n## Scenarios that catch nothing\n\n")

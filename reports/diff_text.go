@@ -20,17 +20,17 @@ func WriteChanges(w io.Writer, c Changes, markdownWanted bool) error {
 	case c.Empty():
 		b.WriteString("No verdict has changed.\n")
 	case c.Compared == 0 && len(c.Added) == 0:
-		b.WriteString("There is nothing to compare: no case was judged in both runs.\n")
+		b.WriteString("There is nothing to compare: no case ran in both runs.\n")
 	}
 	for _, why := range c.Unjudged {
-		fmt.Fprintf(&b, "\nNot judged in the later run: %s\n", escape(text.OneLine(why, 0)))
+		fmt.Fprintf(&b, "\nNot tested in the later run: %s\n", escape(text.OneLine(why, 0)))
 	}
 	for _, g := range c.Groups() {
 		if len(g.Changes) > 0 {
 			fmt.Fprintf(&b, head, g.Title, len(g.Changes))
 		}
 		for _, change := range g.Changes {
-			b.WriteString(item + escape(changeWords(change)) + "\n")
+			b.WriteString(item + escape(changeText(change)) + "\n")
 		}
 	}
 	if len(c.TargetsGone) > 0 {
@@ -55,8 +55,8 @@ func WriteChanges(w io.Writer, c Changes, markdownWanted bool) error {
 	return err
 }
 
-// changeWords describes a change on one line.
-func changeWords(c Change) string {
+// changeText describes a change on one line.
+func changeText(c Change) string {
 	was, is, why := "not there", "not there", ""
 	if c.Before != nil {
 		was = c.Before.Verdict.Word()

@@ -84,7 +84,7 @@ func (p *explanation) result(r *Report, t Target, x Result) {
 	}
 	if x.Stalled > 0 {
 		p.field("noise",
-			fmt.Sprintf("run again %s, since it had failed while this machine stood still%s", text.Times(x.Stalled),
+			fmt.Sprintf("repeated %s, because it failed while this machine stalled%s", text.Times(x.Stalled),
 				text.After(": ", x.StalledReason)))
 	}
 	p.field("before", string(x.Before))
@@ -113,7 +113,7 @@ func (p *explanation) result(r *Report, t Target, x Result) {
 				wr.Unread))
 	}
 	p.timeline(x.Timeline)
-	p.beliefs(result.ReadBeliefs(x.Nodes))
+	p.nodeViews(result.ReadBeliefs(x.Nodes))
 	p.line("")
 	p.field("reproduce", r.RerunCommand(t.Text(), x.Case))
 }
@@ -137,17 +137,17 @@ func (p *explanation) waits(waits []Wait) {
 	}
 }
 
-// moment is an entry of a timeline in words.
-type moment struct {
+// timelineEntry is an exchange, a frame or a fault as text.
+type timelineEntry struct {
 	at   int64
 	text string
 }
 
 // timeline lists exchanges, frames and faults by time.
 func (p *explanation) timeline(line Timeline) {
-	var all []moment
+	var all []timelineEntry
 	for _, e := range line.Exchanges {
-		all = append(all, moment{e.AtMillis, fmt.Sprintf("client → %-4s %s: %s", e.Node, e.Request, e.Reply)})
+		all = append(all, timelineEntry{e.AtMillis, fmt.Sprintf("client → %-4s %s: %s", e.Node, e.Request, e.Reply)})
 	}
 	for _, f := range line.Frames {
 		lost := ""
@@ -155,31 +155,31 @@ func (p *explanation) timeline(line Timeline) {
 			lost = " (lost)"
 		}
 		all = append(all,
-			moment{f.AtMillis,
+			timelineEntry{f.AtMillis,
 				fmt.Sprintf("bus  %3s → %-4s %s%s%s", f.From, f.To, f.Type, text.After(": ", f.Text), lost)})
 	}
 	for _, f := range line.Faults {
-		all = append(all, moment{f.AtMillis, fmt.Sprintf("*** %s %s: %s", f.Kind, text.List(f.Nodes), f.Text)})
+		all = append(all, timelineEntry{f.AtMillis, fmt.Sprintf("*** %s %s: %s", f.Kind, text.List(f.Nodes), f.Text)})
 	}
 	if len(all) == 0 {
 		return
 	}
-	slices.SortStableFunc(all, func(a, b moment) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(all, func(a, b timelineEntry) int { return cmp.Compare(a.at, b.at) })
 	p.line("\n  timeline (seconds)")
 	for _, m := range all {
 		p.line("    %8s  %s", text.Seconds(m.at), m.text)
 	}
 	if line.Dropped > 0 {
-		p.line("              and %d more that were not kept", line.Dropped)
+		p.line("              and %d more that were not recorded", line.Dropped)
 	}
 }
 
-// beliefs lists for each node what the others know about it, with equal views combined.
-func (p *explanation) beliefs(grid result.Beliefs) {
+// nodeViews lists for each node what the others know about it, with equal views combined.
+func (p *explanation) nodeViews(grid result.Beliefs) {
 	if len(grid.Rows) == 0 {
 		return
 	}
-	p.line("\n  beliefs")
+	p.line("\n  views of the nodes")
 	for _, row := range grid.Rows {
 		if !row.Node.Alive {
 			p.line("    %s did not answer", row.Node.Name)
@@ -192,20 +192,20 @@ func (p *explanation) beliefs(grid result.Beliefs) {
 			if !row.Node.Alive {
 				continue
 			}
-			belief := beliefWords(row.Cells[i])
+			belief := viewText(row.Cells[i])
 			if who[belief] == nil {
 				said = append(said, belief)
 			}
 			who[belief] = append(who[belief], row.Node.Name)
 		}
 		for _, belief := range said {
-			p.line("    %-4s %s, say %s", s.Name, belief, text.List(who[belief]))
+			p.line("    %-4s %s, according to %s", s.Name, belief, text.List(who[belief]))
 		}
 	}
 }
 
-// beliefWords describes one node's view of another.
-func beliefWords(b result.Belief) string {
+// viewText describes one node's view of another.
+func viewText(b result.Belief) string {
 	if !b.Known {
 		return "is unknown"
 	}

@@ -158,7 +158,7 @@ func caseElement(c *Case, x Result) junitCase {
 		element.Skipped = outcome
 		return element
 	case x.IsStale():
-		outcome.Message = "declared, and no longer so: " + x.Declared.Stale
+		outcome.Message = "stale declaration: " + x.Declared.Stale
 		element.Failure = outcome
 		return element
 	}

@@ -21,7 +21,7 @@ func TestExitWithDeclaration(t *testing.T) {
 		headline string
 	}{
 		"a stale deviation": {[]Verdict{Pass, Pass}, stale, ExitUnexpected,
-			"1 declared deviation no longer so on t"},
+			"1 stale deviation on t"},
 		"a stale deviation and a failure": {[]Verdict{Pass, Fail}, stale, ExitUnexpected, "1 unexpected result on t"},
 		"a stale line": {[]Verdict{Pass},
 			func(r *Report) {

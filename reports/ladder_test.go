@@ -26,12 +26,12 @@ func TestClimb(t *testing.T) {
 		{[]Verdict{Pass, Pass, Fail, Pass}, "s: up to 36 key slots; 37 nodes: 1 of 2; next: b/2 · title of b/2"},
 		{[]Verdict{Fail, Pass, Pass, Pass}, "s: on no rung yet; 36 key slots: 0 of 1; next: a/1"},
 		{[]Verdict{Pass, Unsupported, Unsupported, Flaky},
-			"s: up to 36 key slots; 37 nodes: not known, 0 of 2 could be judged"},
+			"s: up to 36 key slots; 37 nodes: unknown, only 0 of 2 ran"},
 	} {
 		var out strings.Builder
 		NewConsole(&out, ConsoleOptions{}).ladder(&out, climber(c.verdicts...))
 		if !strings.Contains(out.String(), c.want) {
-			t.Errorf("%v: %q says not %q", c.verdicts, out.String(), c.want)
+			t.Errorf("%v: %q lacks %q", c.verdicts, out.String(), c.want)
 		}
 	}
 	r := climber(NotRun, NotRun, Unsupported, Unsupported)

@@ -76,7 +76,7 @@ const (
 	NotRun       = result.NotRun
 )
 
-// What may lack something that a case needs.
+// The values of Lack.Of: why a case is unsupported.
 const (
 	LackServer  = result.LackServer
 	LackTarget  = result.LackTarget

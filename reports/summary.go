@@ -33,7 +33,7 @@ func WriteSummary(w io.Writer, r *Report) error {
 	if text := r.StalledWords(); text != "" {
 		fmt.Fprintf(&b, "Noise: %s.\n\n", text)
 	}
-	fmt.Fprintf(&b, "Exit %d · suite %s · seed %d · %s · `report.json` and `index.html` hold the rest.\n", r.Exit(),
+	fmt.Fprintf(&b, "Exit %d · suite %s · seed %d · %s · `report.json` and `index.html` have the details.\n", r.Exit(),
 		markdown(r.Suite), r.Seed,
 		text.Plural(len(r.Cases), "case"))
 	if _, err := io.WriteString(w, b.String()); err != nil {
@@ -100,7 +100,7 @@ func summarizeProblems(b *strings.Builder, r *Report) {
 // why says what made the result unexpected.
 func why(x *Result) string {
 	if x.IsStale() {
-		return "declared, and no longer so: " + x.Declared.Stale
+		return "stale declaration: " + x.Declared.Stale
 	}
 	return x.Summary()
 }

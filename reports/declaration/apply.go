@@ -16,7 +16,7 @@ import (
 //	a deviation that passes, or has expired   stale
 //	an unsupported feature whose case fails   unsupported
 //
-// Nothing excuses a case that could not be judged, because it did not run or the harness failed.
+// Nothing excuses a case that could not be tested, because it did not run or the harness failed.
 func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today time.Time) {
 	if !f.Concerns(t) {
 		return
@@ -41,7 +41,7 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 		x.Declared.Stale = "it passes; the entry can go"
 	case x.Verdict == reports.Fail && d.Says != "" && !strings.Contains(x.Reason, d.Says):
 		x.Declared = d.declared()
-		x.Declared.Stale = fmt.Sprintf("it fails in another way: %q is not in what it says", d.Says)
+		x.Declared.Stale = fmt.Sprintf("it fails in another way: its message does not contain %q", d.Says)
 	case x.Verdict == reports.Fail:
 		declare(x, &d.Entry, reports.Deviation, today)
 	case x.Verdict == reports.Flaky:
@@ -97,7 +97,7 @@ func (f *File) lacks(x *reports.Result, c reports.Case, t reports.Target, u *Fea
 	return x.Verdict == reports.Fail
 }
 
-// Apply judges all results of a report, and notes the entries that no longer fit. all contains every case of the suite:
+// Apply calls Judge for all results of a report, and notes stale entries. all contains every case of the suite, so
 // an id that was not selected is still known.
 func (f *File) Apply(r *reports.Report, all []reports.Case, today time.Time) {
 	cases, targets := map[string]reports.Case{}, map[string]reports.Target{}
@@ -114,7 +114,7 @@ func (f *File) Apply(r *reports.Report, all []reports.Case, today time.Time) {
 	if several := count(r.Targets, func(t reports.Target) bool { return t.Joined }) > 1; several && f.Target == "" {
 		for _, x := range r.Results {
 			if x.Declared != nil && x.Verdict == reports.Pass {
-				x.Declared.Stale += ", or the file needs a line that says whom it is about: target: NAME"
+				x.Declared.Stale += ", or limit the file to one target with the line target: NAME"
 			}
 		}
 	}
@@ -138,12 +138,12 @@ func (f *File) stale(r *reports.Report, all []reports.Case) []reports.StaleEntry
 	if f.Target != "" && !slices.ContainsFunc(r.Targets, f.Concerns) {
 		stale = append(stale,
 			reports.StaleEntry{Entry: "target " + f.Target, Line: f.lineOf("target"),
-				Why: "no target of this run is meant by it"})
+				Why: "it matches no target of this run"})
 	}
 	for i := range f.Unsupported {
 		u := &f.Unsupported[i]
 		for _, t := range r.Targets {
-			if why := f.hasAfterAll(u, r, t, all); t.Joined && f.Concerns(t) && why != "" {
+			if why := f.whyNotMissing(u, r, t, all); t.Joined && f.Concerns(t) && why != "" {
 				stale = append(stale, reports.StaleEntry{Entry: u.String(), Line: u.Line, Why: why})
 				break
 			}
@@ -157,15 +157,15 @@ func (f *File) stale(r *reports.Report, all []reports.Case) []reports.StaleEntry
 func withPrefix(id string, all []reports.Case) string {
 	for _, c := range all {
 		if strings.HasPrefix(c.ID, strings.TrimSuffix(id, "/")+"/") {
-			return "; it needs the whole id of one, such as " + c.ID
+			return "; use the full id of one scenario, such as " + c.ID
 		}
 	}
 	return ""
 }
 
-// hasAfterAll says why a target has a feature that is declared missing. It returns "" if the feature is missing or this
+// whyNotMissing says why a target has a feature that is declared missing. It returns "" if the feature is missing or this
 // run cannot tell.
-func (f *File) hasAfterAll(u *Feature, r *reports.Report, t reports.Target, all []reports.Case) string {
+func (f *File) whyNotMissing(u *Feature, r *reports.Report, t reports.Target, all []reports.Case) string {
 	needs := func(c reports.Case) bool {
 		return slices.Contains(c.Tags, u.tag()) || u.Kind == "ability" && slices.Contains(c.Needs, u.Name)
 	}
@@ -177,11 +177,11 @@ func (f *File) hasAfterAll(u *Feature, r *reports.Report, t reports.Target, all 
 		return ""
 	}
 	if !slices.ContainsFunc(all, needs) {
-		return "no scenario is about it" + u.known(all)
+		return "no scenario has this tag" + u.known(all)
 	}
 	if u.Kind == "ability" {
 		if t.Lacks[u.Name] == "" && !reports.OfMachine(u.Name) { // another machine may lack it
-			return t.Name + " was asked and has it"
+			return t.Name + " has this ability"
 		}
 		return ""
 	}

@@ -97,7 +97,7 @@ func TestJudge(t *testing.T) {
 		{"the harness broke", "a/x/1", broken, broken, "-", today},
 		{"flaky stays flaky", "a/x/1", flaky, flaky, "", today},
 		{"the day before", "a/x/2", fail, deviates, "", today},
-		{"the day has come", "a/x/2", fail, fail, "it expired on 2027-01-31; decide anew", today.AddDate(0, 0, 1)},
+		{"the day has come", "a/x/2", fail, fail, "it expired on 2027-01-31; renew or remove it", today.AddDate(0, 0, 1)},
 		{"it says what was expected", "a/x/3", fail, deviates, "", today},
 		{"nobody declared it", "a/x/4", fail, fail, "-", today},
 		{"an area that is not there", "b/y/1", fail, unsupported, "", today},
@@ -122,7 +122,7 @@ func TestOtherFailure(t *testing.T) {
 	r.Results[0].Reason = "expected OK, got an error"
 	parsed(t, sample).Apply(r, suite(), today)
 	if x := r.Results[0]; x.Verdict != fail ||
-		x.Declared.Stale != `it fails in another way: "port" is not in what it says` ||
+		x.Declared.Stale != `it fails in another way: its message does not contain "port"` ||
 		r.Exit() != reports.ExitUnexpected {
 		t.Errorf("%+v, exit %d", x, r.Exit())
 	}
@@ -150,16 +150,16 @@ func TestStaleEntries(t *testing.T) {
 		{"not selected is not unknown", "deviations:\n- {id: a/x/4, reason: r}", nil, ""},
 		{"an unknown id", "deviations:\n- {id: a/x/9, reason: r}", nil, "a/x/9 at 2: no scenario has this id"},
 		{"half an id", "deviations:\n- {id: a/x, reason: r}", nil,
-			"a/x at 2: no scenario has this id; it needs the whole id of one, such as a/x/1"},
+			"a/x at 2: no scenario has this id; use the full id of one scenario, such as a/x/1"},
 		{"an area that passes", "unsupported:\n- {area: b, reason: r}", nil,
 			"area b at 2: all 2 scenarios about it pass on my-server 1.0; the entry can go"},
 		{"half of an area was run", "unsupported:\n- {area: b, reason: r}",
 			func(r *reports.Report) { r.Results = r.Results[:2] }, ""},
 		{"an unknown area", "unsupported:\n- {area: bb, reason: r}", nil,
-			"area bb at 2: no scenario is about it; there are a, b, c"},
+			"area bb at 2: no scenario has this tag; there are a, b, c"},
 		{"an ability it has", "unsupported:\n- {ability: kill, reason: r}",
 			func(r *reports.Report) { r.Targets[0].Lacks = nil },
-			"ability kill at 2: my-server 1.0 was asked and has it"},
+			"ability kill at 2: my-server 1.0 has this ability"},
 	} {
 		r := run(all)
 		if c.change != nil {
@@ -184,15 +184,15 @@ func TestStaleEntries(t *testing.T) {
 func TestParseRefuses(t *testing.T) {
 	for text, want := range map[string]string{
 		"- a":                                 "f:1: a declaration must be written as keys with values",
-		"deviation: []":                       `f:1: "deviation" is no key of a declaration; keys are target, deviations, unsupported`,
+		"deviation: []":                       `f:1: "deviation" is not a key of a declaration; keys are target, deviations, unsupported`,
 		"deviations: yes":                     "f:1: deviations must be a list",
 		"deviations:\n- id: a/x/1":            "f:2: the entry has no reason",
 		"deviations:\n- reason: r":            "f:2: the deviation has no id",
 		"deviations:\n- a/x/1":                "f:2: a deviation must be written as keys with values",
-		"deviations:\n- id: a\n  raeson: r":   `f:3: "raeson" is no key of a deviation`,
-		"deviations:\n- id: [a]\n  reason: r": "f:2: id must be a text",
-		"deviations:\n- {id: a, reason: r}\n- {id: a, reason: r}": "f:3: a stands on line 2 already",
-		"deviations:\n- id: a\n  reason: r\n  expires: soon":      `f:4: expires: "soon" is no day`,
+		"deviations:\n- id: a\n  raeson: r":   `f:3: "raeson" is not a key of a deviation`,
+		"deviations:\n- id: [a]\n  reason: r": "f:2: id must be a string",
+		"deviations:\n- {id: a, reason: r}\n- {id: a, reason: r}": "f:3: a is already on line 2",
+		"deviations:\n- id: a\n  reason: r\n  expires: soon":      `f:4: expires: "soon" is not a date`,
 		"unsupported:\n- reason: r":                               "f:2: the entry names no feature",
 		"unsupported:\n- {area: a, ability: b, reason: r}":        "f:2: one entry is about one feature",
 		"target: '['":                          "f:1: target:",
@@ -262,7 +262,7 @@ func TestUpdateOfOtherForms(t *testing.T) {
 	for _, text := range []string{"deviations: [{id: a/x/1, reason: r}]", "deviations: []", "{target: my-server*}"} {
 		f, r := parsed(t, text), failing()
 		f.Apply(r, suite(), today)
-		if u, err := f.Update(r); err == nil || !strings.Contains(err.Error(), "to have it kept") {
+		if u, err := f.Update(r); err == nil || !strings.Contains(err.Error(), "to update it") {
 			t.Errorf("%q: %v, %v", text, u, err)
 		}
 	}
@@ -296,7 +296,7 @@ func TestWriteLeavesAChangedFileAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(sample + "# and this\n")
-	if err := f.Write(u); err == nil || !strings.Contains(err.Error(), "was changed while the run went on") {
+	if err := f.Write(u); err == nil || !strings.Contains(err.Error(), "was changed during the run") {
 		t.Errorf("got %v", err)
 	}
 	write(sample)

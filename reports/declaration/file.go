@@ -3,7 +3,7 @@
 //
 //	file.go     the format of the file, with errors that name the line
 //	apply.go    applies the file to the results of a run
-//	keep.go     adds new failures to the file, and leaves everything else in it unchanged
+//	update.go   adds new failures to the file, and leaves everything else in it unchanged
 package declaration
 
 import (
@@ -105,11 +105,11 @@ func Parse(name string, text []byte) (*File, error) {
 	if err := decoder.Decode(&document); err == io.EOF {
 		return f, nil
 	} else if err != nil {
-		return nil, fmt.Errorf("reading the declaration: %s: %w", name, inWords(plain, err))
+		return nil, fmt.Errorf("reading the declaration: %s: %w", name, withLikelyCause(plain, err))
 	}
 	if err := decoder.Decode(new(yaml.Node)); err != io.EOF {
 		return nil, fmt.Errorf(
-			"reading the declaration: %s: it must be one YAML document, and something follows a line of ---", name)
+			"reading the declaration: %s: it must be one YAML document, but there is more after a --- line", name)
 	}
 	r := reader{file: name}
 	f.root = document.Content[0]
@@ -136,7 +136,7 @@ func (r *reader) errorAt(line int, format string, args ...any) {
 	r.errors = append(r.errors, lineError{line, fmt.Sprintf(format, args...)})
 }
 
-func (r *reader) wrong(at *yaml.Node, format string, args ...any) {
+func (r *reader) errorIn(at *yaml.Node, format string, args ...any) {
 	r.errorAt(at.Line, format, args...)
 }
 
@@ -161,7 +161,7 @@ func (r *reader) read(f *File) {
 			}
 			f.Target = r.text(value, key)
 			if _, err := path.Match(f.Target, ""); err != nil {
-				r.wrong(value, "target: %q is no pattern: %v", f.Target, err)
+				r.errorIn(value, "target: %q is not a valid pattern: %v", f.Target, err)
 			}
 		case "deviations":
 			for _, item := range r.items(value, key) {
@@ -181,7 +181,7 @@ func (r *reader) read(f *File) {
 	seen := map[string]int{}
 	once := func(what string, e Entry) {
 		if before := seen[what]; before > 0 && strings.TrimSpace(what) != "" {
-			r.errorAt(e.Line, "%s stands on line %d already", what, before)
+			r.errorAt(e.Line, "%s is already on line %d", what, before)
 		}
 		seen[what] = e.Line
 	}
@@ -197,7 +197,7 @@ func (r *reader) read(f *File) {
 // no effect.
 func (r *reader) fields(n *yaml.Node, what string, known []string) map[string]*yaml.Node {
 	if n.Kind != yaml.MappingNode {
-		r.wrong(n, "%s must be written as keys with values: %s", what, strings.Join(known, ", "))
+		r.errorIn(n, "%s must be written as keys with values: %s", what, strings.Join(known, ", "))
 		return nil
 	}
 	all := map[string]*yaml.Node{}
@@ -205,9 +205,9 @@ func (r *reader) fields(n *yaml.Node, what string, known []string) map[string]*y
 		key := n.Content[i]
 		switch {
 		case !slices.Contains(known, key.Value):
-			r.wrong(key, "%q is no key of %s; %s", key.Value, what, meant(key.Value, known))
+			r.errorIn(key, "%q is not a key of %s; %s", key.Value, what, suggestKeys(key.Value, known))
 		case all[key.Value] != nil:
-			r.wrong(key, "%q stands there twice", key.Value)
+			r.errorIn(key, "%q occurs twice", key.Value)
 		}
 		all[key.Value] = n.Content[i+1]
 	}
@@ -219,7 +219,7 @@ func (r *reader) items(n *yaml.Node, key string) []*yaml.Node {
 		return nil
 	}
 	if n.Kind != yaml.SequenceNode {
-		r.wrong(n, "%s must be a list: each entry begins with a dash", key)
+		r.errorIn(n, "%s must be a list: each entry begins with a dash", key)
 		return nil
 	}
 	return n.Content
@@ -227,7 +227,7 @@ func (r *reader) items(n *yaml.Node, key string) []*yaml.Node {
 
 func (r *reader) text(n *yaml.Node, key string) string {
 	if n.Kind != yaml.ScalarNode {
-		r.wrong(n, "%s must be a text", key)
+		r.errorIn(n, "%s must be a string", key)
 		return ""
 	}
 	return strings.TrimSpace(n.Value)
@@ -243,7 +243,7 @@ func (r *reader) deviation(n *yaml.Node) Deviation {
 		}
 	}
 	if d.ID == "" && fields != nil {
-		r.wrong(n, "the deviation has no id: the whole id of one scenario, as `clusterspec list` shows it")
+		r.errorIn(n, "the deviation has no id: give the full id of one scenario, as `clusterspec list` shows it")
 	}
 	return d
 }
@@ -255,13 +255,13 @@ func (r *reader) feature(n *yaml.Node) Feature {
 	for _, kind := range featureKinds {
 		if value := fields[kind]; value != nil {
 			if f.Kind != "" {
-				r.wrong(value, "one entry is about one feature; write %s as an entry of its own", kind)
+				r.errorIn(value, "one entry is about one feature; write %s as an entry of its own", kind)
 			}
 			f.Kind, f.Name = kind, r.text(value, kind)
 		}
 	}
 	if f.Name == "" && fields != nil {
-		r.wrong(n, "the entry names no feature: it needs one of %s", strings.Join(featureKinds, ", "))
+		r.errorIn(n, "the entry names no feature: it needs one of %s", strings.Join(featureKinds, ", "))
 	}
 	return f
 }
@@ -276,11 +276,11 @@ func (r *reader) entry(n *yaml.Node, fields map[string]*yaml.Node) Entry {
 	if value := fields["expires"]; value != nil {
 		var err error
 		if e.Expires, err = time.Parse(time.DateOnly, r.text(value, "expires")); err != nil {
-			r.wrong(value, "expires: %q is no day; write it as 2027-03-31", value.Value)
+			r.errorIn(value, "expires: %q is not a date; write it as 2027-03-31", value.Value)
 		}
 	}
 	if e.Reason == "" && fields != nil {
-		r.wrong(n, "the entry has no reason: why is it known, and what becomes of it?")
+		r.errorIn(n, "the entry has no reason: add a line with reason: TEXT")
 	}
 	return e
 }
@@ -294,12 +294,12 @@ func (e *Entry) declared() *reports.Declared {
 	return d
 }
 
-// expired says that an entry has expired, or "".
+// expired returns the message for an expired entry, or "".
 func (e *Entry) expired(today time.Time) string {
 	if e.Expires.IsZero() || today.UTC().Before(e.Expires) {
 		return ""
 	}
-	return fmt.Sprintf("it expired on %s; decide anew", e.Expires.Format(time.DateOnly))
+	return fmt.Sprintf("it expired on %s; renew or remove it", e.Expires.Format(time.DateOnly))
 }
 
 // Concerns reports whether the declaration applies to a target.

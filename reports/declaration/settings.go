@@ -63,8 +63,8 @@ func (r *reader) setting(key string, n *yaml.Node) Setting {
 	return s
 }
 
-// meant lists the valid keys, and suggests one for a misspelt key.
-func meant(misspelt string, known []string) string {
+// suggestKeys lists the valid keys, and suggests one for a misspelt key.
+func suggestKeys(misspelt string, known []string) string {
 	text := "keys are " + strings.Join(known[:min(len(known), listed)], ", ")
 	if len(known) > listed {
 		text += " and the flags of `clusterspec run`"
@@ -93,18 +93,18 @@ func plainText(text []byte) ([]byte, error) {
 	}, text), nil
 }
 
-// inWords adds the most likely cause to an error of the YAML parser, if it recognizes one.
-func inWords(text []byte, err error) error {
+// withLikelyCause adds the most likely cause to an error of the YAML parser, if it recognizes one.
+func withLikelyCause(text []byte, err error) error {
 	for i, line := range strings.Split(string(text), "\n") {
 		in := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 		switch {
 		case strings.HasPrefix(line, "```"):
-			return fmt.Errorf("line %d is a fence of Markdown and no YAML; take it out (%w)", i+1, err)
+			return fmt.Errorf("line %d is a Markdown code fence; remove it (%w)", i+1, err)
 		case strings.Contains(in, "\t"):
-			return fmt.Errorf("line %d begins with a tab, and YAML sets lines in with blanks (%w)", i+1, err)
+			return fmt.Errorf("line %d begins with a tab, but YAML is indented with spaces (%w)", i+1, err)
 		case strings.HasPrefix(strings.TrimSpace(line), "\u2013 ") ||
 			strings.HasPrefix(strings.TrimSpace(line), "\u2014 "):
-			return fmt.Errorf("line %d begins with a long dash, and YAML takes the short one, - (%w)", i+1, err)
+			return fmt.Errorf("line %d begins with a long dash; YAML needs a hyphen, - (%w)", i+1, err)
 		}
 	}
 	return err

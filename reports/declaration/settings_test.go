@@ -50,7 +50,7 @@ func TestSettings(t *testing.T) {
 	}
 	f, err = Parse("f", []byte("target: [reference, redis-server]\n"))
 	if err != nil || len(f.Settings) != 1 || f.Target != "" {
-		t.Errorf("a list of targets is no pattern: %+v, %v", f, err)
+		t.Errorf("a list of targets is not a valid pattern: %+v, %v", f, err)
 	}
 }
 

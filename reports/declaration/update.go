@@ -41,11 +41,11 @@ func (f *File) Update(r *reports.Report) (*Update, error) {
 	t := text{lines: strings.SplitAfter(f.head+string(f.text), "\n"), end: lineEnd(f.text)}
 	f.remove(&t, u, r)
 	if err := f.add(&t, u, r); err != nil {
-		return nil, fmt.Errorf("keeping the declaration: %s: %w", f.Name, err)
+		return nil, fmt.Errorf("updating the declaration: %s: %w", f.Name, err)
 	}
 	u.Text = t.join()
 	if err := f.verify(u); err != nil {
-		return nil, fmt.Errorf("keeping the declaration: nothing was written: %w", err)
+		return nil, fmt.Errorf("updating the declaration: nothing was written: %w", err)
 	}
 	return u, nil
 }
@@ -252,7 +252,7 @@ func (f *File) addTo(t *text, key string, entries []string) error {
 	k, v := f.value(key)
 	switch {
 	case k == nil && f.root != nil && f.root.Style&yaml.FlowStyle != 0:
-		return fmt.Errorf("line %d: the file is written in braces; write each key on a line of its own to have it kept",
+		return fmt.Errorf("line %d: the file is written in braces; to update it, write each key on a line of its own",
 			f.root.Line)
 	case k == nil:
 		blank := ""
@@ -263,11 +263,11 @@ func (f *File) addTo(t *text, key string, entries []string) error {
 	case v.Kind == yaml.ScalarNode && v.Value == "":
 		t.put(k.Line, block(in))
 	case len(v.Content) == 0:
-		return fmt.Errorf("line %d: %s is written as an empty value; leave nothing behind the colon to have it kept",
+		return fmt.Errorf("line %d: %s is written as an empty value; to update it, remove the value after the colon",
 			v.Line, key)
 	case v.Style&yaml.FlowStyle != 0:
 		return fmt.Errorf(
-			"line %d: %s is written in brackets; write each entry on lines of its own, behind a dash, to have it kept",
+			"line %d: %s is written in brackets; to update it, begin each entry on a new line with a dash",
 			v.Line, key)
 	default:
 		from, to := f.extent(t, v, len(v.Content)-1)
@@ -302,7 +302,7 @@ func (f *File) verify(u *Update) error {
 	}
 	if before, now := kept(f.entries()), kept(after.entries()); !reflect.DeepEqual(before, now) ||
 		f.Target != after.Target {
-		return fmt.Errorf("%s would have lost what it says; keep this file by hand", f.Name)
+		return fmt.Errorf("the update would change other entries of %s; edit it by hand", f.Name)
 	}
 	return nil
 }
@@ -328,15 +328,15 @@ func (f *File) Write(u *Update) error {
 		name, err = f.Name, nil
 	}
 	if err != nil {
-		return fmt.Errorf("keeping the declaration: %w", err)
+		return fmt.Errorf("updating the declaration: %w", err)
 	}
 	mode := os.FileMode(0o644)
 	now, err := os.ReadFile(name)
 	switch {
 	case err != nil && !errors.Is(err, os.ErrNotExist):
-		return fmt.Errorf("keeping the declaration: %w", err)
+		return fmt.Errorf("updating the declaration: %w", err)
 	case !bytes.Equal(now, f.text):
-		return fmt.Errorf("keeping the declaration: %s was changed while the run went on; it is left as it is", f.Name)
+		return fmt.Errorf("updating the declaration: %s was changed during the run, and is not overwritten", f.Name)
 	case err == nil:
 		if info, err := os.Stat(name); err == nil {
 			mode = info.Mode().Perm()
@@ -344,10 +344,10 @@ func (f *File) Write(u *Update) error {
 	}
 	beside := name + ".new"
 	if err := os.WriteFile(beside, u.Text, mode); err != nil {
-		return fmt.Errorf("keeping the declaration: %w", err)
+		return fmt.Errorf("updating the declaration: %w", err)
 	}
 	if err := os.Rename(beside, name); err != nil {
-		return errors.Join(fmt.Errorf("keeping the declaration: %w", err), os.Remove(beside))
+		return errors.Join(fmt.Errorf("updating the declaration: %w", err), os.Remove(beside))
 	}
 	return nil
 }

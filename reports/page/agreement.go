@@ -9,18 +9,18 @@ import (
 	"github.com/clusterspec/clusterspec/reports/text"
 )
 
-// part is the role of a target in a comparison: a real server defines what is right, the reference shows what the suite
+// role is what a target is in a comparison: a real server defines what is right, the reference shows what the suite
 // expects, and a candidate is under test.
-type part int
+type role int
 
 const (
-	candidate part = iota
+	candidate role = iota
 	reference
 	realServer
 )
 
-// partOf decides by how the target was started, not by what the server reports: many servers call themselves Redis.
-func partOf(t result.Target) part {
+// roleOf decides by how the target was started, not by what the server reports: many servers call themselves Redis.
+func roleOf(t result.Target) role {
 	if t.Kind == "reference" {
 		return reference
 	}
@@ -33,7 +33,7 @@ func partOf(t result.Target) part {
 	return realIf(path.Base(program) == "redis-server" || path.Base(program) == "valkey-server")
 }
 
-func realIf(known bool) part {
+func realIf(known bool) role {
 	if known {
 		return realServer
 	}
@@ -49,7 +49,7 @@ type difference struct{ Short, Text string }
 func differences(outcomes []*outcome) []difference {
 	var does, doesNot [realServer + 1][]string
 	for _, o := range outcomes {
-		switch p := partOf(o.Column.Target); o.Verdict {
+		switch p := roleOf(o.Column.Target); o.Verdict {
 		case result.Pass:
 			does[p] = append(does[p], o.Column.Name)
 		case result.Fail, result.Deviation:
@@ -62,19 +62,19 @@ func differences(outcomes []*outcome) []difference {
 	switch {
 	case realDoes && realDoesNot:
 		add("real servers differ",
-			"Real servers differ: "+text.List(does[realServer])+" did so, "+text.List(doesNot[realServer])+
-				" did not.")
+			"Real servers differ: "+text.List(does[realServer])+" passed, "+text.List(doesNot[realServer])+
+				" failed.")
 	case realDoes && len(doesNot[reference]) > 0:
-		add("the reference deviates", "The reference deviates: every real server asked did so.")
+		add("the reference deviates", "The reference deviates: it failed, and every real server that ran it passed.")
 	case realDoesNot && len(does[reference]) > 0:
-		add("the reference deviates", "The reference deviates: it did so, and no real server asked did.")
+		add("the reference deviates", "The reference deviates: it passed, and every real server that ran it failed.")
 	case realDoesNot:
-		add("the claim is in doubt", "The claim is in doubt: no real server asked does what the scenario says.")
+		add("the scenario may be wrong", "The scenario may be wrong: every real server that ran it failed.")
 	}
 	trusted := slices.Concat(does[realServer], does[reference])
 	if !realDoesNot && len(trusted) > 0 && len(doesNot[candidate]) > 0 {
 		who := deviates(doesNot[candidate])
-		add(who, who+": "+text.List(trusted)+" did so.")
+		add(who, who+": "+text.List(trusted)+" passed.")
 	}
 	return list
 }

@@ -87,13 +87,13 @@ func newCaseView(r *result.Report, c *result.Case, columns []column, grid result
 		}
 	}
 	v.Requirements = protocol.ProvedBy(c.ID)
-	v.Search = searched(v)
+	v.Search = searchText(v)
 	v.Versions, v.Rung, v.OtherTags = versionsOf(c), rungOf(r, c), otherTags(c)
 	return v
 }
 
-// searched is the text to search in.
-func searched(v *caseView) string {
+// searchText is the text to search in.
+func searchText(v *caseView) string {
 	words := []string{v.ID, v.Title, v.Rule, v.Source, strings.Join(v.Tags, " ")}
 	for _, p := range v.Differences {
 		words = append(words, p.Short)
@@ -117,12 +117,12 @@ func versionsOf(c *result.Case) string {
 	return strings.Join(words, ", ")
 }
 
-// toldTags are the prefixes of tags that are shown elsewhere.
-var toldTags = []string{"@id:", "@area:", "@needs:", "@since:", "@until:", "@phase:", "@must", "@should", "@may"}
+// shownTags are the prefixes of tags that are shown elsewhere.
+var shownTags = []string{"@id:", "@area:", "@needs:", "@since:", "@until:", "@phase:", "@must", "@should", "@may"}
 
 func otherTags(c *result.Case) []string {
 	return slices.DeleteFunc(slices.Clone(c.Tags), func(tag string) bool {
-		return slices.ContainsFunc(toldTags, func(told string) bool { return strings.HasPrefix(tag, told) })
+		return slices.ContainsFunc(shownTags, func(shown string) bool { return strings.HasPrefix(tag, shown) })
 	})
 }
 

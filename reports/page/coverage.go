@@ -32,7 +32,7 @@ type ruleView struct {
 	Kept []ruleResult
 	// Defects are the names of the defects that its scenarios catch.
 	Defects []string
-	// Gap says what is missing: no target could be asked, or the scenarios catch no defect.
+	// Gap says what is missing: they ran on no target, or the scenarios catch no defect.
 	Gap string
 }
 
@@ -50,7 +50,7 @@ type defectView struct {
 }
 
 const (
-	gapAsked  = "asked of nobody"
+	gapNotRun = "ran on no target"
 	gapCaught = "catches no defect"
 )
 
@@ -75,8 +75,8 @@ func newCoverage(cases []*caseView, columns []column, table *result.DefectTable)
 			r.Kept = append(r.Kept, r.resultOn(i))
 		}
 		switch {
-		case !r.asked():
-			r.Gap = gapAsked
+		case !r.ran():
+			r.Gap = gapNotRun
 		case table != nil && table.All && len(r.Defects) == 0:
 			r.Gap = gapCaught
 		}
@@ -91,7 +91,7 @@ func newCoverage(cases []*caseView, columns []column, table *result.DefectTable)
 	return v
 }
 
-var gapOrder = []string{gapAsked, gapCaught, ""}
+var gapOrder = []string{gapNotRun, gapCaught, ""}
 
 // rulesOf returns the requirements that a case proves, or the rule of its feature if there is none.
 func (v *coverage) rulesOf(c *caseView) []*ruleView {
@@ -141,8 +141,8 @@ func (r *ruleView) place() int {
 	return r.Requirement.Place
 }
 
-// asked reports whether some target could be asked.
-func (r *ruleView) asked() bool {
+// ran reports whether one of the cases ran on some target.
+func (r *ruleView) ran() bool {
 	return slices.ContainsFunc(r.Cases, func(c *caseView) bool {
 		return slices.ContainsFunc(c.Outcomes, func(o *outcome) bool { return o.Verdict.Ran() })
 	})

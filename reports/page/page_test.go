@@ -72,7 +72,7 @@ func tellText(clauses []clause) string {
 	return b.String()
 }
 
-func TestStory(t *testing.T) {
+func TestSummarize(t *testing.T) {
 	outcomeOf := func(name string, x result.Result) *outcome {
 		return &outcome{Result: x, Column: &column{Target: result.Target{Name: name}}}
 	}
@@ -82,14 +82,14 @@ func TestStory(t *testing.T) {
 	either := result.Result{Verdict: result.Fail, Reason: "neither", Failure: &result.Failure{Expected: []string{"a",
 		"b"}, Got: "c"}}
 	for want, outcomes := range map[string][]*outcome{
-		"r, s and t did so (|||); ": {outcomeOf("r", result.Result{Verdict: result.Pass}),
+		"r, s and t passed (|||); ": {outcomeOf("r", result.Result{Verdict: result.Pass}),
 			outcomeOf("s", result.Result{Verdict: result.Pass}), outcomeOf("t", result.Result{Verdict: result.Pass})},
-		"s did not (A|b|a|); r did so (|||); ": {outcomeOf("r", result.Result{Verdict: result.Pass}),
+		"s failed (A|b|a|); r passed (|||); ": {outcomeOf("r", result.Result{Verdict: result.Pass}),
 			outcomeOf("s", wrong)},
-		"r and s did not (A|b|a|); t did not (|||too late.); ": {outcomeOf("r", wrong), outcomeOf("s", wrong),
+		"r and s failed (A|b|a|); t failed (|||too late.); ": {outcomeOf("r", wrong), outcomeOf("s", wrong),
 			outcomeOf("t", late)},
-		"r did not (|||neither.); ": {outcomeOf("r", either)},
-		"r and s were not asked (|||no kill.); ": {outcomeOf("r",
+		"r failed (|||neither.); ": {outcomeOf("r", either)},
+		"r and s could not run it (|||no kill.); ": {outcomeOf("r",
 			result.Result{Verdict: result.Unsupported, Reason: "no kill"}),
 			outcomeOf("s", result.Result{Verdict: result.Unsupported, Reason: "no kill"})},
 		"r was not reached (|||); ": {outcomeOf("r", result.Result{Verdict: result.NotRun})},

@@ -41,20 +41,20 @@ func compareAll(outcomes []*outcome) []comparison {
 			}
 			c.Lines = append(c.Lines, comparedLine{"want", label, spans})
 		}
-		c.Lines = append(c.Lines, answersOfOthers(o, outcomes)...)
+		c.Lines = append(c.Lines, repliesOfOthers(o, outcomes)...)
 		c.Lines = append(c.Lines, comparedLine{"got", o.Column.Name, o.Got})
 		if len(f.Expected) == 1 {
-			c.Parts = partsAt(f.Expected[0], f.Got)
+			c.Parts = firstDifference(f.Expected[0], f.Got)
 		}
 		list = append(list, c)
 	}
 	return list
 }
 
-// answersOfOthers returns the replies to the same request from targets that did not fail there, with equal ones
+// repliesOfOthers returns the replies to the same request from targets that did not fail there, with equal ones
 // combined.
-func answersOfOthers(failed *outcome, outcomes []*outcome) []comparedLine {
-	asked, nth, known := askedAt(failed)
+func repliesOfOthers(failed *outcome, outcomes []*outcome) []comparedLine {
+	asked, nth, known := failedRequest(failed)
 	if !known {
 		return nil
 	}
@@ -64,7 +64,7 @@ func answersOfOthers(failed *outcome, outcomes []*outcome) []comparedLine {
 		if o == failed || o.Verdict != result.Pass {
 			continue
 		}
-		same := asking(o.Timeline.Exchanges, asked)
+		same := sameRequests(o.Timeline.Exchanges, asked)
 		if len(same) < nth {
 			continue
 		}
@@ -83,8 +83,8 @@ func answersOfOthers(failed *outcome, outcomes []*outcome) []comparedLine {
 	return lines
 }
 
-// askedAt returns the request with the unexpected reply, and how often it had been sent until then.
-func askedAt(o *outcome) (asked result.Exchange, nth int, known bool) {
+// failedRequest returns the request with the unexpected reply, and how often it had been sent until then.
+func failedRequest(o *outcome) (asked result.Exchange, nth int, known bool) {
 	exchanges := o.Failure.Exchanges
 	for i := len(exchanges) - 1; i >= 0 && !known; i-- {
 		asked = exchanges[i]
@@ -93,7 +93,7 @@ func askedAt(o *outcome) (asked result.Exchange, nth int, known bool) {
 	if !known {
 		return asked, 0, false
 	}
-	for _, e := range asking(o.Timeline.Exchanges, asked) {
+	for _, e := range sameRequests(o.Timeline.Exchanges, asked) {
 		if e.AtMillis <= asked.AtMillis {
 			nth++
 		}
@@ -101,24 +101,24 @@ func askedAt(o *outcome) (asked result.Exchange, nth int, known bool) {
 	return asked, nth, nth > 0
 }
 
-// asking returns the exchanges with the same request to the same node.
-func asking(list []result.Exchange, asked result.Exchange) []result.Exchange {
+// sameRequests returns the exchanges with the same request to the same node.
+func sameRequests(list []result.Exchange, asked result.Exchange) []result.Exchange {
 	var same []result.Exchange
 	for _, e := range list {
-		if e.Node == asked.Node && ofEveryRun(e.Request) == ofEveryRun(asked.Request) {
+		if e.Node == asked.Node && withoutIDsAndPorts(e.Request) == withoutIDsAndPorts(asked.Request) {
 			same = append(same, e)
 		}
 	}
 	return same
 }
 
-var ofOneRun = regexp.MustCompile(`\b([0-9a-f]{40}|\d{5})\b`)
+var idOrPort = regexp.MustCompile(`\b([0-9a-f]{40}|\d{5})\b`)
 
-// ofEveryRun removes ids and ports from a request, which differ between targets.
-func ofEveryRun(request string) string { return ofOneRun.ReplaceAllString(request, "*") }
+// withoutIDsAndPorts removes ids and ports from a request, which differ between targets.
+func withoutIDsAndPorts(request string) string { return idOrPort.ReplaceAllString(request, "*") }
 
-// partsAt is the first byte in which two replies of the same type differ, counted from 1 within their texts, or 0.
-func partsAt(expected, got string) int {
+// firstDifference is the first byte in which two replies of the same type differ, counted from 1 within their texts, or 0.
+func firstDifference(expected, got string) int {
 	kind, a, ok := payload(expected)
 	kindOfGot, b, okToo := payload(got)
 	if !ok || !okToo || kind != kindOfGot {

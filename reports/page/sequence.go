@@ -69,7 +69,7 @@ func newSequence(t result.Timeline, failure *result.Failure, maxRows int) sequen
 			sequenceRow{AtMillis: failure.AtMillis, Kind: "failed", From: noLane, Words: singleLine(failure.Message)})
 	}
 	slices.SortStableFunc(rows, func(a, b sequenceRow) int { return cmp.Compare(a.AtMillis, b.AtMillis) })
-	s.Rows = s.abridge(runsJoined(rows), maxRows)
+	s.Rows = s.abridge(collapseRuns(rows), maxRows)
 	for i := range s.Rows {
 		s.Rows[i].Drawn = svgPath(&s.Rows[i])
 	}
@@ -144,13 +144,13 @@ func (s *sequence) collect(t result.Timeline) []sequenceRow {
 	return rows
 }
 
-// toldTogether is the maximal distance in milliseconds between frames that are combined into one row.
-const toldTogether = 100
+// maxMergeMillis is the maximal distance in milliseconds between frames that are combined into one row.
+const maxMergeMillis = 100
 
 // equalExceptReceiver reports whether a frame differs from the previous one only in its receiver.
 func (r *sequenceRow) equalExceptReceiver(before *sequenceRow) bool {
 	return before.Kind == r.Kind && before.From == r.From && before.Code == r.Code && before.Words == r.Words &&
-		r.AtMillis-before.AtMillis <= toldTogether && !slices.Contains(before.To, r.To[0])
+		r.AtMillis-before.AtMillis <= maxMergeMillis && !slices.Contains(before.To, r.To[0])
 }
 
 func (s *sequence) fault(f result.Fault) sequenceRow {
@@ -169,8 +169,8 @@ func (s *sequence) fault(f result.Fault) sequenceRow {
 // minRun is the number of similar requests from which on only the first and last are shown.
 const minRun = 5
 
-// runsJoined shortens long runs of the same command.
-func runsJoined(rows []sequenceRow) []sequenceRow {
+// collapseRuns shortens long runs of the same command.
+func collapseRuns(rows []sequenceRow) []sequenceRow {
 	var out []sequenceRow
 	for i := 0; i < len(rows); {
 		n := 1

@@ -10,7 +10,7 @@ import (
 // clause says which targets did what, as part of a sentence.
 type clause struct {
 	Who []name
-	// Did follows the names: "did so", "was not asked".
+	// Did follows the names: "passed", "could not run it".
 	Did string
 	summary
 }
@@ -37,7 +37,7 @@ func summarize(outcomes []*outcome) []clause {
 			if o.Verdict != v {
 				continue
 			}
-			a := accountOf(o)
+			a := summaryOf(o)
 			if who[a] == nil {
 				accounts = append(accounts, a)
 			}
@@ -65,10 +65,10 @@ func nameList(texts []string) []name {
 	return list
 }
 
-// maxStoryRunes limits a reply that is quoted in a sentence. For longer ones the message of the check is used.
-const maxStoryRunes = 90
+// maxQuotedRunes limits a reply that is quoted in a sentence. For longer ones the message of the check is used.
+const maxQuotedRunes = 90
 
-func accountOf(o *outcome) summary {
+func summaryOf(o *outcome) summary {
 	a := summary{Verdict: o.Verdict}
 	if o.Verdict == result.Pass {
 		return a
@@ -84,7 +84,7 @@ func accountOf(o *outcome) summary {
 }
 
 func quotable(text string) bool {
-	return len([]rune(text)) <= maxStoryRunes && !strings.Contains(text, "\n")
+	return len([]rune(text)) <= maxQuotedRunes && !strings.Contains(text, "\n")
 }
 
 func verbOf(v result.Verdict, several bool) string {
@@ -94,19 +94,19 @@ func verbOf(v result.Verdict, several bool) string {
 	}
 	switch v {
 	case result.Pass:
-		return "did so"
+		return "passed"
 	case result.Fail:
-		return "did not"
+		return "failed"
 	case result.Deviation:
-		return "did not, as declared"
+		return "failed, as declared"
 	case result.Flaky:
-		return "did so only at times"
+		return "passed only in some runs"
 	case result.Inconclusive:
-		return "left it undecided"
+		return was + " inconclusive"
 	case result.HarnessError:
-		return "could not be judged, because the harness broke"
+		return "could not be tested, because the harness broke"
 	case result.Unsupported:
-		return was + " not asked"
+		return "could not run it"
 	}
 	return was + " not reached"
 }
@@ -156,7 +156,7 @@ func alignSteps(c *result.Case, outcomes []*outcome) []stepRow {
 	found := false
 	for i := range rows {
 		rows[i].Text, rows[i].Below, _ = strings.Cut(rows[i].Text, "\n")
-		rows[i].Below = tableAligned(rows[i].Below)
+		rows[i].Below = alignTable(rows[i].Below)
 		for _, o := range outcomes {
 			var cell stepCell
 			if i < len(o.Steps) {

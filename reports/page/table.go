@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// tableAligned aligns the columns of a step's table. It returns other texts unchanged.
-func tableAligned(text string) string {
+// alignTable aligns the columns of a step's table. It returns other texts unchanged.
+func alignTable(text string) string {
 	lines := strings.Split(text, "\n")
 	var rows [][]string
 	var widths []int

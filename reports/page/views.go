@@ -27,7 +27,7 @@ type declaredView struct {
 
 // arrangeViews prepares all tabs except the matrix, and lists those with content.
 func (v *runView) arrangeViews(defects *result.DefectTable) {
-	v.Show = v.opensWith()
+	v.Show = v.initialFilter()
 	v.Causes = causesOf(v.Cases)
 	v.Declared, v.Stale = declaredOf(v.Cases), v.Report.StaleEntries()
 	v.Climb = newLadderView(v.Report, v)
@@ -63,9 +63,9 @@ func (v *runView) staleEntries() int {
 	return n
 }
 
-// opensWith is the narrowest filter of the matrix that shows any row: cases on which the targets disagree, cases that
+// initialFilter is the narrowest filter of the matrix that shows any row: cases on which the targets disagree, cases that
 // did not pass, or all.
-func (v *runView) opensWith() string {
+func (v *runView) initialFilter() string {
 	switch {
 	case v.Differing > 0:
 		return "differ"
@@ -120,7 +120,7 @@ type changeRow struct {
 var changeNotes = map[string]string{
 	"Changed": "another verdict, or a failure at another step",
 	"Added":   "scenarios that the earlier run did not have",
-	"Gone":    "scenarios that this run does not have: no regression, the suite or the selection is another one",
+	"Gone":    "scenarios that this run does not have: not a regression, since the suite or the selection has changed",
 }
 
 func newChangesView(base *result.Report, v *runView) *changesView {

@@ -40,8 +40,8 @@ func TestDifferences(t *testing.T) {
 		{[]result.Verdict{result.Fail, result.Pass, result.Pass, result.Pass}, "the reference deviates"},
 		{[]result.Verdict{result.Pass, result.Fail, result.Fail, result.Pass}, "the reference deviates"},
 		{[]result.Verdict{result.Pass, result.Pass, result.Fail, result.Pass}, "real servers differ"},
-		{[]result.Verdict{result.Fail, result.Fail, result.Fail, result.Fail}, "the claim is in doubt"},
-		{[]result.Verdict{"", result.Fail, "", result.Pass}, "the claim is in doubt"},
+		{[]result.Verdict{result.Fail, result.Fail, result.Fail, result.Fail}, "the scenario may be wrong"},
+		{[]result.Verdict{"", result.Fail, "", result.Pass}, "the scenario may be wrong"},
 		{[]result.Verdict{result.Pass, "", "", result.Deviation}, "mine deviates"},
 		{[]result.Verdict{"", "", "", result.Fail}, ""}, // nothing to compare with
 		{[]result.Verdict{result.Pass, result.Unsupported, result.Unsupported, result.Pass}, ""},
@@ -58,14 +58,14 @@ func TestDifferences(t *testing.T) {
 }
 
 // TestPart: the role does not depend on what a server calls itself, nor on a similar program name.
-func TestPart(t *testing.T) {
-	for spec, want := range map[string]part{
+func TestRoleOf(t *testing.T) {
+	for spec, want := range map[string]role{
 		"redis-server": realServer, "exec:/opt/7.2/redis-server --port {port}": realServer,
 		"docker:redis:7.4": realServer, "docker:registry.example:5000/valkey/valkey@sha256:1": candidate,
 		"docker:valkey/valkey:8": realServer, "docker:packed": realServer, "docker:acme/kv": candidate,
 		"exec:./my-redis-server": candidate, "addr:127.0.0.1:7000": candidate,
 	} {
-		if got := partOf(result.Target{Spec: spec}); got != want {
+		if got := roleOf(result.Target{Spec: spec}); got != want {
 			t.Errorf("%s: %d, want %d", spec, got, want)
 		}
 	}
@@ -124,7 +124,7 @@ got acme-kv 0.9.2: error "MOVED 866 127.0.0.1:[21002]"`
 	}
 }
 
-func TestPartsAt(t *testing.T) {
+func TestFirstDifference(t *testing.T) {
 	for _, test := range []struct {
 		expected, got string
 		want          int
@@ -133,7 +133,7 @@ func TestPartsAt(t *testing.T) {
 		{`simple "OK"`, `bulk "OK"`, 0}, {`integer 3`, `integer 4`, 0}, {`bulk "a"`, `bulk "a"`, 0},
 		{"null", "null", 0},
 	} {
-		if got := partsAt(test.expected, test.got); got != test.want {
+		if got := firstDifference(test.expected, test.got); got != test.want {
 			t.Errorf("%s, %s: byte %d, want %d", test.expected, test.got, got, test.want)
 		}
 	}
@@ -186,7 +186,7 @@ func TestCoverage(t *testing.T) {
 		return strings.Join(got, "; ")
 	}
 	if got, want := text(),
-		"never asked (1, []) asked of nobody; catches nothing (1, []) catches no defect; caught (2, [d1]) ; d2 by 0 "+
+		"never asked (1, []) ran on no target; catches nothing (1, []) catches no defect; caught (2, [d1]) ; d2 by 0 "+
 			"and 0; d1 by 1 and 1"; got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}
@@ -231,15 +231,15 @@ func TestStaleEntries(t *testing.T) {
 		t.Errorf("%d stale entries", n)
 	}
 	page := htmlOf(t, r)
-	for _, want := range []string{"Any port is taken", "No longer fits: the case passes",
-		"Fits nothing: no scenario has this id"} {
+	for _, want := range []string{"Any port is taken", "Stale: the case passes",
+		"Matches nothing: no scenario has this id"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not say %q", want)
 		}
 	}
 }
 
-func TestTableAligned(t *testing.T) {
+func TestAlignTable(t *testing.T) {
 	for text, want := range map[string]string{
 		"| a | reply |\n| GET x | ü |": "| a     | reply |\n| GET x | ü     |",
 		"no | table":                   "no | table",
@@ -247,7 +247,7 @@ func TestTableAligned(t *testing.T) {
 		`| a \| b |`:                   `| a \| b |`,
 		"":                             "",
 	} {
-		if got := tableAligned(text); got != want {
+		if got := alignTable(text); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}

@@ -29,7 +29,7 @@ const (
 // Badges returns a target's badges: one for everything, and one for each area in the order of the report.
 func (r *Report) Badges(target string) []Badge {
 	if at := r.column(target); at >= 0 && !r.Targets[at].Joined {
-		return r.unjudgedBadges()
+		return r.untestedBadges()
 	}
 	areas := []string{""}
 	counts := map[string]map[Verdict]int{"": {}}
@@ -55,7 +55,7 @@ func (r *Report) Badges(target string) []Badge {
 		all = append(all, newBadge(area, counts[area], bad[area]))
 	}
 	if c := r.Coverage(target); c.insufficient() { // green would hide that hardly anything was tested
-		all[0].Message = fmt.Sprintf("%d of %d judged", c.Judged, c.Asked)
+		all[0].Message = fmt.Sprintf("%d of %d tested", c.Judged, c.Asked)
 		if bad[""] == 0 {
 			all[0].colour = badgeNothing
 		}
@@ -63,8 +63,8 @@ func (r *Report) Badges(target string) []Badge {
 	return all
 }
 
-// unjudgedBadges replace the badges of an earlier run.
-func (r *Report) unjudgedBadges() []Badge {
+// untestedBadges replace the badges of an earlier run.
+func (r *Report) untestedBadges() []Badge {
 	areas := []string{""}
 	for _, c := range r.Cases {
 		if !slices.Contains(areas, c.Area) {
@@ -73,7 +73,7 @@ func (r *Report) unjudgedBadges() []Badge {
 	}
 	var all []Badge
 	for _, area := range areas {
-		all = append(all, Badge{Area: area, Message: "not judged", colour: badgeBad})
+		all = append(all, Badge{Area: area, Message: "not tested", colour: badgeBad})
 	}
 	return all
 }

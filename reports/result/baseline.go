@@ -13,8 +13,8 @@ type Baseline struct {
 	Report *Report `json:"-"`
 }
 
-// HoldAgainst makes an earlier run the baseline: what failed there as well is not unexpected any more. Each result
-// records its earlier verdict. Results that the earlier run did not have are not excused.
+// HoldAgainst makes an earlier run the baseline, and records each result's earlier verdict. A case that failed there
+// too is then expected to fail.
 func (r *Report) HoldAgainst(base *Report, file string) {
 	r.Baseline = &Baseline{File: file, Suite: base.Suite, Started: base.Started, Report: base}
 	before := base.Grid()

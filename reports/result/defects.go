@@ -101,7 +101,7 @@ func ReadDefectsJSON(in io.Reader) (*DefectTable, error) {
 	return &t, nil
 }
 
-// Believes names the server on which a scenario has to pass to count.
+// Believes returns the server on which a scenario has to pass to count.
 func (t *DefectTable) Believes() string {
 	if t.Oracle != "" {
 		return t.Oracle

@@ -22,7 +22,7 @@ type Changes struct {
 	// TargetsAdded and TargetsGone took part in only one of the runs.
 	TargetsAdded []string `json:"targetsAdded,omitempty"`
 	TargetsGone  []string `json:"targetsGone,omitempty"`
-	// Unjudged are named targets that the later run could not judge, with the reason.
+	// Unjudged are named targets that the later run could not test, with the reason.
 	Unjudged []string `json:"unjudged,omitempty"`
 	// Compared is the number of results that both runs have.
 	Compared int `json:"compared"`
@@ -70,7 +70,7 @@ func Diff(base, now *Report) Changes {
 	return c
 }
 
-// Lost returns the changed results that are no longer judged although neither the machine nor the server's version
+// Lost returns the changed results that no longer run although neither the machine nor the server's version
 // explains it.
 func (c Changes) Lost() []Change {
 	return slices.DeleteFunc(slices.Clone(c.Changed), func(change Change) bool {
@@ -80,7 +80,7 @@ func (c Changes) Lost() []Change {
 	})
 }
 
-// Exit is the exit code of a comparison. New failures, targets that the later run could not judge, and nothing to
+// Exit is the exit code of a comparison. New failures, targets that the later run could not test, and nothing to
 // compare are all non-zero.
 func (c Changes) Exit() int {
 	switch {
@@ -271,8 +271,6 @@ func (d Drift) Pace() string {
 		return "no scenario passed both times"
 	case d.Ratio > 0.95 && d.Ratio < 1.05:
 		return "as fast as before"
-	case d.Ratio < 1:
-		return fmt.Sprintf("%.2f times the time it took before", d.Ratio)
 	}
 	return fmt.Sprintf("%.2f times as long as before", d.Ratio)
 }

@@ -13,26 +13,26 @@ func (r *Report) Headline() string {
 	counts := r.Counts()
 	switch r.Exit() {
 	case ExitUnexpected:
-		return r.unexpectedWords()
+		return r.unexpectedText()
 	case ExitHarness:
 		if counts[HarnessError] == 0 {
-			return r.notJudgedText()
+			return r.untestedText()
 		}
 		return fmt.Sprintf("nothing failed, but the harness broke %s on %s", text.Times(counts[HarnessError]),
-			r.where((*Result).IsBroken))
+			r.targetsWith((*Result).IsBroken))
 	case ExitNothing:
-		return "no case ran" + text.After(": ", r.notJudgedText())
+		return "no case ran" + text.After(": ", r.untestedText())
 	case ExitInconclusive:
-		if r.open() == 0 {
-			return "nothing failed, but only " + r.coverageWords(r.BarelyJudged())
+		if r.countUndecided() == 0 {
+			return "nothing failed, but only " + r.coverageText(r.BarelyJudged())
 		}
-		return fmt.Sprintf("nothing failed, but %s undecided", text.Plural(r.open(), "result")+" stayed")
+		return fmt.Sprintf("nothing failed, but %s undecided", text.Plural(r.countUndecided(), "result")+" stayed")
 	}
 	headline := "all results are as declared"
 	if known := len(r.Having((*Result).IsExcused)); known > 0 {
 		headline = fmt.Sprintf("nothing fails that did not before; %s as before", text.Plural(known, "failure"))
 	}
-	return headline + text.After("; ", r.coverageWords(r.mostlyUnjudged()))
+	return headline + text.After("; ", r.coverageText(r.mostlyUntested()))
 }
 
 // UnequippedWords says which cases did not run because this machine lacks something, or "".
@@ -47,33 +47,33 @@ func (r *Report) UnequippedWords() string {
 	if len(cases) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s were not asked of anybody: this machine has no %s", text.Plural(len(cases), "case"),
+	return fmt.Sprintf("%s did not run on any target: this machine has no %s", text.Plural(len(cases), "case"),
 		text.List(missing))
 }
 
-// notJudgedText says which targets could not be judged, or "".
-func (r *Report) notJudgedText() string {
+// untestedText says which targets could not be tested, or "".
+func (r *Report) untestedText() string {
 	if out := r.NotJudged(); len(out) > 0 {
-		return names(out) + " could not be judged"
+		return names(out) + " could not be tested"
 	}
 	return ""
 }
 
-// NotJudged returns the targets that could not be judged: they failed to start, or were named but are missing.
+// NotJudged returns the targets that could not be tested: they failed to start, or were named but are missing.
 func (r *Report) NotJudged() []Target {
 	return slices.DeleteFunc(slices.Clone(r.Targets), func(t Target) bool { return t.Joined || !t.Broken && !t.Named })
 }
 
-// mostlyUnjudged returns the targets of which less than half could be judged.
-func (r *Report) mostlyUnjudged() []Target {
+// mostlyUntested returns the targets on which less than half of the cases ran.
+func (r *Report) mostlyUntested() []Target {
 	return slices.DeleteFunc(slices.Clone(r.Targets), func(t Target) bool {
 		c := r.Coverage(t.Name)
 		return !t.Joined || c.Judged*2 >= c.Asked
 	})
 }
 
-// coverageWords says how much of each target could be judged.
-func (r *Report) coverageWords(targets []Target) string {
+// coverageText says how many cases ran on each target.
+func (r *Report) coverageText(targets []Target) string {
 	var parts []string
 	for _, t := range targets {
 		parts = append(parts, r.Coverage(t.Name).Words(t.Name))
@@ -81,23 +81,23 @@ func (r *Report) coverageWords(targets []Target) string {
 	return strings.Join(parts, "; ")
 }
 
-// unexpectedWords describes the worst of the unexpected results.
-func (r *Report) unexpectedWords() string {
+// unexpectedText describes the worst of the unexpected results.
+func (r *Report) unexpectedText() string {
 	failed := func(x *Result) bool { return x.Verdict == Fail && x.IsUnexpected() }
 	stale := func(x *Result) bool { return x.Verdict != Fail && !x.LacksCommand() && x.IsUnexpected() }
 	waiting := ""
 	if n := len(r.Having((*Result).LacksCommand)); n > 0 {
 		waiting = fmt.Sprintf("%s for commands that %s not have", text.Verb(n, "case", "waits", "wait"),
-			r.whereWithVerb((*Result).LacksCommand))
+			r.targetsWithVerb((*Result).LacksCommand))
 	}
 	if n := len(r.Having(failed)); n > 0 {
-		return fmt.Sprintf("%s on %s", text.Plural(n, "unexpected result"), r.where(failed)) + text.After("; ", waiting)
+		return fmt.Sprintf("%s on %s", text.Plural(n, "unexpected result"), r.targetsWith(failed)) + text.After("; ", waiting)
 	}
 	if waiting != "" {
 		return waiting
 	}
 	if n := len(r.Having(stale)); n > 0 {
-		return fmt.Sprintf("%s on %s", text.Plural(n, "declared deviation")+" no longer so", r.where(stale))
+		return fmt.Sprintf("%s on %s", text.Plural(n, "stale deviation"), r.targetsWith(stale))
 	}
 	if n := len(r.StaleEntries()); n > 0 {
 		return text.Plural(n, "stale line") + " in " + r.Declaration.File
@@ -118,8 +118,8 @@ func (t Target) Absence() (string, Verdict) {
 
 func (x *Result) IsBroken() bool { return x.Verdict == HarnessError }
 
-// where names the targets with results that match a condition.
-func (r *Report) where(what func(*Result) bool) string {
+// targetsWith names the targets with results that match a condition.
+func (r *Report) targetsWith(what func(*Result) bool) string {
 	var on []Target
 	for _, t := range r.Targets {
 		if slices.ContainsFunc(r.Having(what), func(x Result) bool { return x.Target == t.Name }) {
@@ -129,16 +129,16 @@ func (r *Report) where(what func(*Result) bool) string {
 	return names(on)
 }
 
-// whereWithVerb is where followed by the matching verb form.
-func (r *Report) whereWithVerb(what func(*Result) bool) string {
+// targetsWithVerb is targetsWith followed by the matching verb form.
+func (r *Report) targetsWithVerb(what func(*Result) bool) string {
 	on := map[string]bool{}
 	for _, x := range r.Having(what) {
 		on[x.Target] = true
 	}
 	if len(on) == 1 {
-		return r.where(what) + " does"
+		return r.targetsWith(what) + " does"
 	}
-	return r.where(what) + " do"
+	return r.targetsWith(what) + " do"
 }
 
 // Identity is the target's server and version, "redis 7.0.15", or "" if its name says the same.

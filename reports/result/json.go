@@ -75,7 +75,7 @@ func (r *Report) Validate() error {
 		}
 		cases[c.ID] = true
 	}
-	coverageWords := map[cell]bool{}
+	seen := map[cell]bool{}
 	for _, x := range r.Results {
 		at := cell{x.Case, x.Target}
 		switch {
@@ -83,7 +83,7 @@ func (r *Report) Validate() error {
 			errs = append(errs, fmt.Errorf("a result names case %q, which is not in the report", x.Case))
 		case !targets[x.Target]:
 			errs = append(errs, fmt.Errorf("a result names target %q, which is not in the report", x.Target))
-		case coverageWords[at]:
+		case seen[at]:
 			errs = append(errs, fmt.Errorf("case %q has two results on target %q", x.Case, x.Target))
 		case x.Verdict == Pass && x.Checks == 0:
 			errs = append(errs,
@@ -91,9 +91,9 @@ func (r *Report) Validate() error {
 					x.Target))
 		case !slices.Contains(verdicts, x.Verdict):
 			errs = append(errs,
-				fmt.Errorf("case %q on target %q has the verdict %q, which is none", x.Case, x.Target, x.Verdict))
+				fmt.Errorf("case %q on target %q has the unknown verdict %q", x.Case, x.Target, x.Verdict))
 		}
-		coverageWords[at] = true
+		seen[at] = true
 	}
 	return errors.Join(errs...)
 }

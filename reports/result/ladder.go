@@ -37,16 +37,18 @@ func (x *Result) WaitsFor() string {
 type Climb struct {
 	// Reached is the highest rung up to which every must-case passed; its Number is 0 if there is none.
 	Reached Rung
-	// Next is the rung above: Passed of its Cases must-cases passed, and First is the first that did not. First is nil
-	// at the top, and if nothing failed but Unseen cases could not be judged.
-	Next                  Rung
+	// Next is the first rung that is not reached; its Number is 0 at the top.
+	Next Rung
+	// Passed, Cases and Unseen count the must-cases of Next: those that passed, those that ran or need a missing
+	// command, and those that could not run.
 	Passed, Cases, Unseen int
-	First                 *Case
+	// First is the first of Cases that did not pass, or nil.
+	First *Case
 }
 
 // Climb returns a target's position by its must-cases. A case that needs a missing command has not passed. Cases that
-// could not be judged prove nothing, so a rung with too few judged cases is not reached. The second result is false if
-// no case on the ladder was judged.
+// could not run prove nothing, so a rung on which too few ran is not reached. The second result is false if no case
+// on the ladder ran.
 func (r *Report) Climb(target string) (c Climb, climbed bool) {
 	results := r.ResultsOn(target)
 	for _, rung := range r.Ladder {
@@ -64,7 +66,7 @@ func (r *Report) Climb(target string) (c Climb, climbed bool) {
 	return c, climbed
 }
 
-// insufficient reports whether too little of the rung was judged.
+// insufficient reports whether too few cases of the rung ran.
 func (c Climb) insufficient() bool {
 	return Coverage{Judged: c.Cases, Asked: c.Cases + c.Unseen}.insufficient()
 }
@@ -80,8 +82,8 @@ func (r *Report) ResultsOn(target string) map[string]*Result {
 	return results
 }
 
-// OnRung counts the must-cases of a rung. It excludes those that the machine cannot run, that the version does not
-// promise, or that are declared missing.
+// OnRung counts the must-cases of a rung. It excludes those that the machine cannot run, that do not apply to the
+// version, or that are declared missing.
 func (r *Report) OnRung(rung Rung, results map[string]*Result) Climb {
 	c := Climb{Next: rung}
 	for i := range r.Cases {
@@ -163,7 +165,7 @@ func (c Climb) Words() string {
 	case c.Next.Number == 0:
 		return reached + ", all that ran"
 	case c.First == nil:
-		return fmt.Sprintf("%s; %d %s: not known, %d of %d could be judged", reached, c.Next.Number, c.Next.Name,
+		return fmt.Sprintf("%s; %d %s: unknown, only %d of %d ran", reached, c.Next.Number, c.Next.Name,
 			c.Cases, c.Cases+c.Unseen)
 	}
 	return fmt.Sprintf("%s; %d %s: %d of %d; next: %s · %s", reached, c.Next.Number, c.Next.Name, c.Passed, c.Cases,

@@ -38,11 +38,11 @@ func (r *Report) LadderText(target string) string {
 		}
 	}
 	if wrong := r.FirstWrong(target); wrong != nil {
-		b.WriteString("\nfirst wrong: " + r.WrongText(wrong))
+		b.WriteString("\nfirst failure: " + r.WrongText(wrong))
 	}
 	if climb.First == nil && climb.Unseen > 0 {
-		fmt.Fprintf(&b, "\nnot known: %d of %d on rung %d could be judged\n%s", climb.Cases, climb.Cases+climb.Unseen,
-			climb.Next.Number, r.notJudgedReason(climb.Next, results))
+		fmt.Fprintf(&b, "\nunknown: only %d of %d on rung %d ran\n%s", climb.Cases, climb.Cases+climb.Unseen,
+			climb.Next.Number, r.unsupportedReason(climb.Next, results))
 	}
 	if climb.Next.Number == 0 && climb.Reached.Number != 0 {
 		b.WriteString("\nthe top is reached\n")
@@ -50,8 +50,8 @@ func (r *Report) LadderText(target string) string {
 	return b.String()
 }
 
-// notJudgedReason is the reason of the first case on a rung that could not be judged.
-func (r *Report) notJudgedReason(rung Rung, results map[string]*Result) string {
+// unsupportedReason is the reason of the first case on a rung that could not be tested.
+func (r *Report) unsupportedReason(rung Rung, results map[string]*Result) string {
 	for _, c := range r.Cases {
 		if x := results[c.ID]; c.Phase == rung.Number && x != nil && x.Verdict == Unsupported && x.Reason != "" {
 			return "  " + text.OneLine(x.Reason, 0) + "\n"

@@ -53,7 +53,7 @@ func Merge(parts ...*Report) (*Report, error) {
 				whole.Targets = append(whole.Targets, t)
 			case known.Spec != t.Spec || known.Digest != t.Digest || known.Profile != t.Profile ||
 				known.Joined != t.Joined:
-				return nil, fmt.Errorf("two runs call their target %q, and it is not the same", t.Name)
+				return nil, fmt.Errorf("two runs have different targets with the name %q", t.Name)
 			}
 		}
 		next := len(whole.Cases) // a new case follows its predecessor in its own run

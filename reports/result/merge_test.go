@@ -62,11 +62,11 @@ func TestMerge(t *testing.T) {
 
 func TestMergeRefusesDifferentRuns(t *testing.T) {
 	for want, change := range map[string]func(*Report){
-		"of suite":                  func(r *Report) { r.Suite = "v0.0.1" },
-		"different declarations":    func(r *Report) { r.Declaration = &Declaration{File: "other.yaml"} },
-		"it is not the same":        func(r *Report) { r.Targets[0].Digest = "sha256:other" },
-		"other steps in another":    func(r *Report) { r.Cases[0].Steps = []string{"Given another scenario"} },
-		"there is nothing to merge": nil,
+		"of suite":                        func(r *Report) { r.Suite = "v0.0.1" },
+		"different declarations":          func(r *Report) { r.Declaration = &Declaration{File: "other.yaml"} },
+		"different targets with the name": func(r *Report) { r.Targets[0].Digest = "sha256:other" },
+		"other steps in another":          func(r *Report) { r.Cases[0].Steps = []string{"Given another scenario"} },
+		"there is nothing to merge":       nil,
 	} {
 		var err error
 		if change == nil {

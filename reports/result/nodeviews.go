@@ -10,7 +10,7 @@ import (
 // column for each node it may know.
 type Beliefs struct {
 	Subjects []subject
-	Rows     []beliefRow
+	Rows     []viewRow
 	// Odd is the number of entries that differ from the majority.
 	Odd int
 }
@@ -22,8 +22,8 @@ type subject struct {
 	ID   string
 }
 
-// beliefRow is one node's view. Cells are in the order of the subjects.
-type beliefRow struct {
+// viewRow is one node's view. Cells are in the order of the subjects.
+type viewRow struct {
 	Node  NodeView
 	Cells []Belief
 }
@@ -74,14 +74,14 @@ func ReadBeliefs(nodes []NodeView) Beliefs {
 		name[s.ID] = s.Name
 	}
 	for i, node := range nodes {
-		row := beliefRow{Node: node, Cells: make([]Belief, len(grid.Subjects))}
+		row := viewRow{Node: node, Cells: make([]Belief, len(grid.Subjects))}
 		for _, line := range views[i] {
 			at := slices.IndexFunc(grid.Subjects, func(s subject) bool { return s.ID == line[nodesFieldID] })
-			row.Cells[at] = readBelief(line, name)
+			row.Cells[at] = parseView(line, name)
 		}
 		grid.Rows = append(grid.Rows, row)
 	}
-	grid.markOdd()
+	grid.markMinority()
 	return grid
 }
 
@@ -146,7 +146,7 @@ func subjects(nodes []NodeView, views [][][]string) []subject {
 	return list
 }
 
-func readBelief(line []string, name map[string]string) Belief {
+func parseView(line []string, name map[string]string) Belief {
 	b := Belief{Known: true, Role: "unknown role", Epoch: line[nodesFieldEpoch]}
 	for flag := range strings.SplitSeq(line[nodesFieldFlags], ",") {
 		switch flag {
@@ -165,13 +165,13 @@ func readBelief(line []string, name map[string]string) Belief {
 		b.Trouble = append(b.Trouble, "link down")
 	}
 	for _, slots := range line[nodesFieldSlots:] {
-		b.Slots = append(b.Slots, slotWords(slots, name))
+		b.Slots = append(b.Slots, slotText(slots, name))
 	}
 	return b
 }
 
-// slotWords turns "[866->-07c3…]" into "866 → B" and "[866-<-07c3…]" into "866 ← B". Other ranges get an en dash.
-func slotWords(text string, name map[string]string) string {
+// slotText turns "[866->-07c3…]" into "866 → B" and "[866-<-07c3…]" into "866 ← B". Other ranges get an en dash.
+func slotText(text string, name map[string]string) string {
 	open := strings.Trim(text, "[]")
 	if slot, id, ok := strings.Cut(open, "->-"); ok {
 		return slot + " → " + nameOf(id, name)
@@ -189,9 +189,9 @@ func nameOf(id string, name map[string]string) string {
 	return id[:min(ShortIDLen, len(id))]
 }
 
-// markOdd marks in each column the entries that differ from the majority. It ignores link states and the "myself" flag,
+// markMinority marks in each column the entries that differ from the majority. It ignores link states and the "myself" flag,
 // which may differ. Without a majority it marks the whole column.
-func (g *Beliefs) markOdd() {
+func (g *Beliefs) markMinority() {
 	for column := range g.Subjects {
 		shares := map[string]int{}
 		asked := 0

@@ -78,10 +78,9 @@ type Target struct {
 	Digest string `json:"digest,omitempty"`
 	// Profile is the name of the version profile that applied: "redis-7.0".
 	Profile string `json:"profile,omitempty"`
-	// Leave is what the suite was allowed to do on a cluster that existed before: "look: ...", "own keys: ...",
-	// "destructive: ...".
+	// Leave is the permission on a running cluster: "look: ..." (read-only), "own keys: ..." or "destructive: ...".
 	Leave string `json:"leave,omitempty"`
-	// Lacks are the abilities that the target was found not to have, by their @needs: names, with what was observed.
+	// Lacks maps the abilities that the target lacks, by their @needs: names, to what the probe observed.
 	Lacks map[string]string `json:"lacks,omitempty"`
 	// Joined means that the target took part. Otherwise Reason says why, with a short first line. For a target that
 	// took part, Reason is a caveat, for example that its version is newer than any known one.
@@ -92,7 +91,7 @@ type Target struct {
 	Broken bool `json:"broken,omitempty"`
 	// Required means that the run is unexpected if the target does not take part.
 	Required bool `json:"required,omitempty"`
-	// Named means that a user asked for the target. If it cannot be judged, the run is not a success.
+	// Named means that a user asked for the target. If it cannot be tested, the run is not a success.
 	Named bool `json:"named,omitempty"`
 }
 
@@ -113,7 +112,7 @@ type Case struct {
 	Source string `json:"source,omitempty"`
 	// Level is how binding the rule is.
 	Level Level `json:"level"`
-	// Phase is the number of the case's rung on the ladder, from 36 (key slots) on; 0 if it is on none.
+	// Phase is the number of the case's rung in Report.Ladder; 0 if it is on none.
 	Phase int `json:"phase,omitempty"`
 	// Tags are the scenario's tags including the '@'; Needs are the abilities a target must have: "kill", "partition".
 	Tags  []string `json:"tags,omitempty"`

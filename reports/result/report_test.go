@@ -112,7 +112,7 @@ func TestReadJSONRefuses(t *testing.T) {
 		"two of one result":   {valid(func(r *Report) { r.Results[1] = r.Results[0] }), "has two results"},
 		"an unknown case":     {valid(func(r *Report) { r.Results[0].Case = "no/such" }), `names case "no/such"`},
 		"an unknown target":   {valid(func(r *Report) { r.Results[0].Target = "nobody" }), `names target "nobody"`},
-		"an unknown verdict":  {valid(func(r *Report) { r.Results[0].Verdict = "great" }), `the verdict "great"`},
+		"an unknown verdict":  {valid(func(r *Report) { r.Results[0].Verdict = "great" }), `unknown verdict "great"`},
 		"green on nothing":    {valid(func(r *Report) { r.Results[0].Checks = 0 }), "without a single check"},
 		"a case with no name": {valid(func(r *Report) { r.Cases[0].ID = "" }), `case id "" is empty`},
 	} {
@@ -163,8 +163,8 @@ func TestExit(t *testing.T) {
 		"harness broke on all": {[]Target{joined}, []Verdict{HarnessError, HarnessError}, 0, ExitHarness,
 			"nothing failed, but the harness broke 2 times on t"},
 		"a target broke": {[]Target{joined, broken}, []Verdict{Pass, Inconclusive}, 0, ExitHarness,
-			"u could not be judged"},
-		"the only target broke": {[]Target{broken}, nil, 1, ExitHarness, "u could not be judged"},
+			"u could not be tested"},
+		"the only target broke": {[]Target{broken}, nil, 1, ExitHarness, "u could not be tested"},
 		"failure before a broken target": {[]Target{joined, broken}, []Verdict{Fail}, 0, ExitUnexpected,
 			"1 unexpected result on t"},
 		"inconclusive": {[]Target{joined}, []Verdict{Pass, Inconclusive}, 0, ExitInconclusive,
@@ -212,13 +212,13 @@ func TestCounts(t *testing.T) {
 }
 
 func TestVerdictLettersDiffer(t *testing.T) {
-	coverageWords := map[string]Verdict{}
+	coverageText := map[string]Verdict{}
 	for _, v := range Verdicts() {
 		letter := v.Letter()
-		if other, taken := coverageWords[letter]; taken || letter == "?" {
+		if other, taken := coverageText[letter]; taken || letter == "?" {
 			t.Errorf("%s has the letter %s, as has %s", v, letter, other)
 		}
-		coverageWords[letter] = v
+		coverageText[letter] = v
 	}
 	if Verdict("great").Letter() != "?" {
 		t.Error("an unknown verdict has a letter")

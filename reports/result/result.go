@@ -10,7 +10,7 @@ type Result struct {
 	// Verdict is the outcome. Reason explains it in one sentence, except for a pass.
 	Verdict Verdict `json:"verdict"`
 	Reason  string  `json:"reason,omitempty"`
-	// Lacking is what kept the case from being judged; nil if nothing did or it is unknown.
+	// Lacking is what kept the case from running; nil if nothing did or it is unknown.
 	Lacking *Lack `json:"lacking,omitempty"`
 	// Started is a wall-clock time. DurationMillis includes the creation of the cluster.
 	Started        time.Time `json:"started,omitzero"`
@@ -99,7 +99,7 @@ type Wait struct {
 	RunsMillis []int64 `json:"runsMillis,omitempty"`
 }
 
-// Writes says what became of acknowledged writes.
+// Writes counts acknowledged and lost writes.
 type Writes struct {
 	// Acknowledged is the number of acknowledged writes, to Keys different keys.
 	Acknowledged int `json:"acknowledged"`

@@ -28,7 +28,7 @@ func (r *Report) Grid() Grid {
 		}
 		for _, c := range r.Cases {
 			grid[cell{c.ID, t.Name}] = Result{Case: c.ID, Target: t.Name, Verdict: NotRun,
-				Reason: "the run ended before it"}
+				Reason: "the run ended before it started"}
 		}
 	}
 	for _, x := range r.Results {
@@ -57,7 +57,7 @@ func (x *Result) IsUnexpected() bool {
 // IsStale reports whether the result's entry in the declaration no longer fits.
 func (x *Result) IsStale() bool { return x.Declared != nil && x.Declared.Stale != "" }
 
-// undecided reports whether the result leaves the case open, although the baseline decided it.
+// undecided reports whether the case is inconclusive, flaky or not run, unless it was so in the baseline too.
 func (x *Result) undecided() bool {
 	return (x.Verdict == Inconclusive || x.Verdict == Flaky || x.Verdict == NotRun) && !x.undecidedBefore()
 }
@@ -76,8 +76,8 @@ func (r *Report) Having(what func(*Result) bool) []Result {
 	return out
 }
 
-// open is the number of undecided results, including missing ones.
-func (r *Report) open() int {
+// countUndecided returns the number of undecided results, including missing ones.
+func (r *Report) countUndecided() int {
 	n := 0
 	for _, x := range r.Grid() {
 		if x.undecided() {
@@ -111,15 +111,15 @@ func (r *Report) Unsettled() []Result {
 	return out
 }
 
-// Unjudged returns the named targets that could not be judged: they did not take part, or hardly any case could run.
+// Unjudged returns the named targets that did not take part, or on which too few cases ran.
 func (r *Report) Unjudged() []Target { return append(r.absent(), r.BarelyJudged()...) }
 
-// Knows reports whether the run can say anything about a target.
+// Knows reports whether a target took part, and enough cases ran on it.
 func (r *Report) Knows(t Target) bool {
 	return t.Joined && !slices.ContainsFunc(r.Unjudged(), func(u Target) bool { return u.Name == t.Name })
 }
 
-// WhyUnjudged says why such a target could not be judged.
+// WhyUnjudged says why such a target could not be tested.
 func (r *Report) WhyUnjudged(t Target) string {
 	if !t.Joined {
 		return text.FirstLine(t.Reason)
@@ -148,7 +148,7 @@ func (r *Report) Missing() []Target {
 	return out
 }
 
-// broken returns the targets that could not be judged.
+// broken returns the targets that failed to start or to answer.
 func (r *Report) broken() []Target {
 	return slices.DeleteFunc(slices.Clone(r.Targets), func(t Target) bool { return !t.Broken })
 }
@@ -172,7 +172,7 @@ func (r *Report) Exit() int {
 		return ExitNothing
 	case len(r.absent()) > 0:
 		return ExitHarness
-	case r.open() > 0 || len(r.BarelyJudged()) > 0:
+	case r.countUndecided() > 0 || len(r.BarelyJudged()) > 0:
 		return ExitInconclusive
 	}
 	return ExitExpected
@@ -218,5 +218,5 @@ func (r *Report) StalledWords() string {
 	if len(again) == 0 {
 		return ""
 	}
-	return text.Plural(len(again), "case") + " had failed while this machine stood still, and ran again"
+	return text.Plural(len(again), "case") + " failed while this machine stalled, and ran again"
 }

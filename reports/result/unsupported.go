@@ -9,27 +9,27 @@ import (
 	"github.com/clusterspec/clusterspec/reports/text"
 )
 
-// Lack is what kept a case from being judged.
+// Lack is the missing thing that kept a case from running.
 type Lack struct {
-	// Of is what lacks it: server, target, leave, shape, machine or version.
+	// Of is the type of reason: server, target, leave, shape, machine or version.
 	Of string `json:"of"`
 	// Name is what is missing: a command ("CLUSTER MEET"), an ability as in @needs: tags, or a version.
 	Name string `json:"name,omitempty"`
 }
 
-// What may lack something.
+// The values of Lack.Of: why a case is unsupported.
 const (
 	// LackServer is a command that the server does not know. It is unexpected unless declared.
 	LackServer = "server"
-	// LackTarget is an ability that the target does not have the way it was started or is reached.
+	// LackTarget is an ability that the target lacks because of how it is started or reached.
 	LackTarget = "target"
-	// LackLeave is the permission to change a cluster that existed before the run.
+	// LackLeave is the permission to change a running cluster.
 	LackLeave = "leave"
 	// LackShape means that the cluster has other nodes than the case needs.
 	LackShape = "shape"
 	// LackMachine is a program or library missing on the machine that runs the suite. It says nothing about the target.
 	LackMachine = "machine"
-	// LackVersion is something that servers of this version do not promise.
+	// LackVersion is a feature that servers of this version do not have.
 	LackVersion = "version"
 )
 
@@ -40,7 +40,7 @@ func OfMachine(ability string) bool {
 	return slices.Contains(programs, ability) || strings.HasPrefix(ability, "client-")
 }
 
-// lacks reports whether the case could not be judged because this kind of thing was missing.
+// lacks reports whether the case is unsupported for this type of reason.
 func (x *Result) lacks(of string) bool {
 	return x.Verdict == Unsupported && x.Lacking != nil && x.Lacking.Of == of
 }
@@ -48,22 +48,21 @@ func (x *Result) lacks(of string) bool {
 // LacksCommand reports whether the case needs a command that the server does not know and that is not declared missing.
 func (x *Result) LacksCommand() bool { return x.lacks(LackServer) && x.Declared == nil }
 
-// Coverage is how much of a target could be judged.
+// Coverage counts the cases that ran on a target.
 type Coverage struct {
-	// Judged is how many cases ran, and Asked how many should have: those that the target's version promises and this
-	// machine can run.
+	// Judged counts the cases that ran, and Asked those that apply to this version and machine.
 	Judged, Asked int
-	// Mostly is what most of the other cases lack; nil if there is none.
+	// Mostly is the most frequent reason why the others did not run; nil if there is none.
 	Mostly *Lack
 }
 
-// minJudged is the fraction of cases that must be judged for a verdict on the target: one in this many.
-const minJudged = 4
+// minRanOneIn sets how much must run for a verdict on the target: one case in this many.
+const minRanOneIn = 4
 
-// insufficient reports whether too little was judged to call the target good.
-func (c Coverage) insufficient() bool { return c.Judged*minJudged < c.Asked }
+// insufficient reports whether too few cases ran for a verdict on the target.
+func (c Coverage) insufficient() bool { return c.Judged*minRanOneIn < c.Asked }
 
-// Coverage returns how much of a target was judged.
+// Coverage counts the cases that ran on a target.
 func (r *Report) Coverage(target string) Coverage {
 	var c Coverage
 	missing, grid := map[Lack]int{}, r.Grid()
@@ -87,8 +86,7 @@ func (r *Report) Coverage(target string) Coverage {
 	return c
 }
 
-// BarelyJudged returns the named targets that took part, but of which hardly anything could be judged. It excludes
-// targets with a declaration, whose author knows.
+// BarelyJudged returns the named targets without a declaration that took part, but on which too few cases ran.
 func (r *Report) BarelyJudged() []Target {
 	return slices.DeleteFunc(slices.Clone(r.Targets), func(t Target) bool {
 		declared := r.Declaration != nil && slices.Contains(r.Declaration.Targets, t.Name)
@@ -101,16 +99,16 @@ func (r *Report) absent() []Target {
 	return slices.DeleteFunc(slices.Clone(r.Targets), func(t Target) bool { return !t.Named || t.Joined })
 }
 
-// Words says how much was judged, and what would make it more.
+// Words says how many cases ran, and whether the others need a permission.
 func (c Coverage) Words(target string) string {
-	text := fmt.Sprintf("%d of %s could be judged on %s", c.Judged, text.Plural(c.Asked, "case"), target)
+	text := fmt.Sprintf("%d of %s ran on %s", c.Judged, text.Plural(c.Asked, "case"), target)
 	if c.Mostly != nil && c.Mostly.Of == LackLeave {
-		text += "; the others would change a cluster that was there before"
+		text += "; the others would change a running cluster"
 	}
 	return text
 }
 
-// Waiting is something missing, and the number of cases that cannot be judged without it.
+// Waiting is a missing thing, and the number of cases that need it.
 type Waiting struct {
 	Lack
 	Target string
@@ -134,5 +132,5 @@ func (r *Report) Waiting(of string) []Waiting {
 	return all
 }
 
-// Word is the name in the form of declarations and tags: "cluster-meet" for CLUSTER MEET.
+// Word returns the name as declarations and tags write it: "cluster-meet" for CLUSTER MEET.
 func (l Lack) Word() string { return strings.ReplaceAll(strings.ToLower(l.Name), " ", "-") }

@@ -50,11 +50,11 @@ func Decode(raw []byte) ([]byte, error) {
 	}
 	if at := bytes.IndexByte(text, 0); at >= 0 && at < 4 {
 		return nil, fmt.Errorf(
-			"it is saved in UTF-16 without a mark that says so, or is no text at all; save it as UTF-8")
+			"it is saved in UTF-16 without a byte-order mark, or is not text; save it as UTF-8")
 	}
 	if at := invalid(text); at >= 0 {
 		line := 1 + bytes.Count(text[:at], []byte("\n"))
-		return nil, fmt.Errorf("line %d: %q has a letter that is not in UTF-8: the file is saved in another encoding, "+
+		return nil, fmt.Errorf("line %d: %q is not valid UTF-8: the file is saved in another encoding, "+
 			"such as Latin-1 (Windows-1252); save it as UTF-8", line, around(text, at))
 	}
 	return text, nil

@@ -43,11 +43,11 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeTold(t *testing.T) {
+func TestUnknownEncodings(t *testing.T) {
 	for want, raw := range map[string][]byte{
-		`line 2: "id: café" has a letter that is not in UTF-8`: []byte("target: x\nid: caf\xe9\n"),
-		"UTF-16 without a mark":                                utf16Of(plain, true)[2:],
-		"cannot be unpacked: unexpected EOF":                   packed(plain)[:20],
+		`line 2: "id: café" is not valid UTF-8`: []byte("target: x\nid: caf\xe9\n"),
+		"UTF-16 without a byte-order mark":      utf16Of(plain, true)[2:],
+		"cannot be unpacked: unexpected EOF":    packed(plain)[:20],
 	} {
 		if _, err := Decode(raw); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
