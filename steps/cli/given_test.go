@@ -84,7 +84,7 @@ func TestProxyWithTable(t *testing.T) {
 // TestLadderBeyondOneNode expects that a failure on a single node does not hide the first rung with several nodes.
 func TestLadderBeyondOneNode(t *testing.T) {
 	code, out := execute(t, Ladder("test"), "--target", "reference:defect=del-counts-all", "--up-to", "37")
-	if code != reports.ExitUnexpected || !strings.Contains(out, "first wrong: basics/del/1") {
+	if code != reports.ExitUnexpected || !strings.Contains(out, "first failure: basics/del/1") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
 	if !regexp.MustCompile(`36 key slots +[1-9]`).MatchString(out) || strings.Contains(out, " 37 ") {

@@ -300,7 +300,7 @@ func TestMissingImage(t *testing.T) {
 	run := runProcess("--target", "docker:"+registry.Listener.Addr().String()+"/no/such-image:1", "--id",
 		"distribution/slot/1", "--out", dir)
 	run.Env = append(run.Env, "DOCKER_HOST="+engine)
-	if out, _ := run.CombinedOutput(); !strings.Contains(string(out), "could not be judged") {
+	if out, _ := run.CombinedOutput(); !strings.Contains(string(out), "could not be tested") {
 		t.Errorf("%s", out)
 	}
 	for _, cmd := range []*cobra.Command{Explain(), Badge()} {

@@ -57,7 +57,7 @@ func TestLadderWatch(t *testing.T) {
 			time.Sleep(20 * time.Millisecond)
 		}
 	}
-	await("first wrong: basics/ping/2")
+	await("first failure: basics/ping/2")
 	await("to change")
 	write("PING repeats")
 	await("basics/ping/2 passes now")
