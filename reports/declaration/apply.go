@@ -163,8 +163,8 @@ func withPrefix(id string, all []reports.Case) string {
 	return ""
 }
 
-// whyNotMissing says why a target has a feature that is declared missing. It returns "" if the feature is missing or this
-// run cannot tell.
+// whyNotMissing says why a target has a feature that is declared missing. It returns "" if the feature is missing or
+// this run cannot tell.
 func (f *File) whyNotMissing(u *Feature, r *reports.Report, t reports.Target, all []reports.Case) string {
 	needs := func(c reports.Case) bool {
 		return slices.Contains(c.Tags, u.tag()) || u.Kind == "ability" && slices.Contains(c.Needs, u.Name)

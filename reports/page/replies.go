@@ -117,7 +117,8 @@ var idOrPort = regexp.MustCompile(`\b([0-9a-f]{40}|\d{5})\b`)
 // withoutIDsAndPorts removes ids and ports from a request, which differ between targets.
 func withoutIDsAndPorts(request string) string { return idOrPort.ReplaceAllString(request, "*") }
 
-// firstDifference is the first byte in which two replies of the same type differ, counted from 1 within their texts, or 0.
+// firstDifference is the first byte in which two replies of the same type differ, counted from 1 within their texts,
+// or 0.
 func firstDifference(expected, got string) int {
 	kind, a, ok := payload(expected)
 	kindOfGot, b, okToo := payload(got)

@@ -63,8 +63,8 @@ func (v *runView) staleEntries() int {
 	return n
 }
 
-// initialFilter is the narrowest filter of the matrix that shows any row: cases on which the targets disagree, cases that
-// did not pass, or all.
+// initialFilter is the narrowest filter of the matrix that shows any row: cases on which the targets disagree, cases
+// that did not pass, or all.
 func (v *runView) initialFilter() string {
 	switch {
 	case v.Differing > 0:

@@ -91,7 +91,8 @@ func (r *Report) unexpectedText() string {
 			r.targetsWithVerb((*Result).LacksCommand))
 	}
 	if n := len(r.Having(failed)); n > 0 {
-		return fmt.Sprintf("%s on %s", text.Plural(n, "unexpected result"), r.targetsWith(failed)) + text.After("; ", waiting)
+		return fmt.Sprintf("%s on %s", text.Plural(n, "unexpected result"), r.targetsWith(failed)) +
+			text.After("; ", waiting)
 	}
 	if waiting != "" {
 		return waiting

@@ -189,8 +189,8 @@ func nameOf(id string, name map[string]string) string {
 	return id[:min(ShortIDLen, len(id))]
 }
 
-// markMinority marks in each column the entries that differ from the majority. It ignores link states and the "myself" flag,
-// which may differ. Without a majority it marks the whole column.
+// markMinority marks in each column the entries that differ from the majority. It ignores link states and the
+// "myself" flag, which may differ. Without a majority it marks the whole column.
 func (g *Beliefs) markMinority() {
 	for column := range g.Subjects {
 		shares := map[string]int{}
