@@ -8,7 +8,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
-// Failure detection (docs/protocol/failure-detection.md to 3.4). PFAIL means that a node does not reply to us. When a
+// Failure detection (docs/protocol/failure-detection.md). PFAIL means that a node does not reply to us. When a
 // majority of primaries reports it, it becomes FAIL, which is broadcast.
 
 const (

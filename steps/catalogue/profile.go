@@ -204,7 +204,7 @@ func (p *Profile) Beyond(d target.Description) string {
 	if CompareVersions(d.Version, checked) <= 0 || sameLine(d.Version, checked) {
 		return ""
 	}
-	return fmt.Sprintf("%s %s is later than the last version checked: it is judged like %s",
+	return fmt.Sprintf("%s %s is later than the last version checked: it is tested like %s",
 		d.Server, d.Version, p.Checked)
 }
 
