@@ -6,7 +6,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/defect"
-	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -18,25 +17,21 @@ type destination struct {
 	peer    *cluster.Peer
 }
 
-// route decides which node serves a request with keys, or EXEC. Its only side effect is to store the slot of the first
-// key in c.
+// route decides which node serves a request with keys, or EXEC: it gathers the facts, and facts.decide applies the
+// table. It stores the slot of the first key in c.
 func (e *Engine) route(c *Call) destination {
 	var f facts
-	// the fast path for almost all requests
-	if m := e.Cluster; c.first != nil && c.Cmd.Keys.isOne() && e.Defects == (defect.Set{}) && m.IsClosed(c.firstSlot) {
+	switch m := e.Cluster; {
+	case e.Defects != (defect.Set{}):
+		e.gatherDistorted(c, &f)
+	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // the fast path for almost all requests
 		if m.Owns(c.firstSlot) {
 			return destination{}
 		}
 		f.hasKeys, f.owner, f.channels = true, m.Owner(c.firstSlot), c.Cmd.Flags.Has(ShardChannel)
-	} else {
-		if e.misrouted(c.Cmd) {
-			return destination{}
-		}
-		e.lookAtKeys(c, &f)
-		e.lookAtState(c, &f)
-	}
-	if f.owner != nil {
 		e.lookAtOwner(c, &f)
+	default:
+		e.gather(c, &f)
 	}
 	switch v := f.decide(); v {
 	case moved:
@@ -52,37 +47,32 @@ func (e *Engine) route(c *Call) destination {
 	}
 }
 
+// gather collects all facts about a request.
+func (e *Engine) gather(c *Call, f *facts) {
+	e.lookAtKeys(c, f)
+	e.lookAtState(c, f)
+	e.lookAtOwner(c, f)
+}
+
 // lookAtKeys determines the slot, and whether all keys are in it and on this node.
 func (e *Engine) lookAtKeys(c *Call, f *facts) {
 	var keys keyWalk
 	keys.begin(c)
 	f.queued = keys.queue
-	if keys.queue == nil && c.Cmd.Name == "exec" {
-		return // EXEC without MULTI, which the command reports itself
-	}
 	first, ok := keys.next()
-	if !ok || len(first) == 0 && e.Defects.Has(defect.EmptyKeyAnywhere) {
+	if !ok {
 		return
 	}
 	m, at := e.Cluster, c.slotOf(first)
-	if c.Cmd.Flags.Has(ShardChannel) && e.Defects.Has(defect.ChannelTagsIgnored) {
-		at = slot.Slot(slot.CRC16(first) % slot.Count)
-	}
 	c.first, c.firstSlot = first, at
+	f.hasKeys = true
 	f.owner = m.Owner(at)
-	f.hasKeys = f.owner != nil || !e.Defects.Has(defect.NoOwnerNoError)
 	f.channels = c.Cmd.Flags.Has(ShardChannel) ||
 		f.queued != nil && f.queued.flags.Has(PubSub) && e.differs("Pub/Sub in EXEC")
 	f.migrates = c.Cmd.Name == "migrate"
 	// a replica knows the open slots of its primary, and serves them after READONLY
 	serves := !e.replica || c.Session.ReadOnly || e.upstream.ReadOnly
 	f.migrating = serves && f.owner == m.Myself().ShardPrimary() && m.Migrating(at) != nil
-	if e.Defects.Has(defect.ReadOnlyGetsNil) && c.Session.ReadOnly && c.Cmd.Flags.Has(ReadOnly) {
-		f.migrating = false
-	}
-	if f.migrating && e.Defects.Has(defect.MigrateGetsAsk) {
-		f.migrates = false
-	}
 	f.importing = serves && !f.migrating && m.Importing(at) != nil
 	if f.owner == nil && !e.differs("CROSSSLOT first") {
 		return // the other keys do not matter
@@ -91,73 +81,41 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 	// otherwise the existence of keys does not matter
 	counts := !f.channels && !f.migrates && (f.migrating || f.importing && !c.Cmd.Keys.isOne())
 	for key := first; ok; key, ok = keys.next() {
-		if f.several && e.Defects.Has(defect.TwoKeysChecked) {
-			break
-		}
-		if !bytes.Equal(key, first) && !e.overlooks(c, key) {
-			if e.SlotOf(key) != at && !e.Defects.Has(defect.NoCrossSlot) &&
-				!(f.queued != nil && e.Defects.Has(defect.ExecCrossesSlots)) {
+		if !bytes.Equal(key, first) {
+			if e.SlotOf(key) != at {
 				f.crossed = true
 				return
 			}
 			f.several = true
 		}
 		if counts {
-			f.several = f.several || (f.missing || f.present) && e.Defects.Has(defect.SameKeyIsSeveral)
-			there := e.isThere(at, key)
+			there := e.exists(at, key)
 			f.present, f.missing = f.present || there, f.missing || !there
 		}
 	}
-	if f.importing && !c.Cmd.Flags.Has(AsksItself) && e.Defects.Has(defect.OneKeyTriesAgain) {
-		f.several, f.missing = true, f.missing || !e.isThere(at, first)
-	}
-	f.crossed = e.mistakesValues(c)
-	f.distort(e.Defects, c.flags.Has(Write))
 }
 
 // lookAtState determines the state of the cluster and the flags of the client.
 func (e *Engine) lookAtState(c *Call, f *facts) {
 	f.writes = c.flags.Has(Write)
-	f.asking = (c.Session.Asking || e.upstream.Asking) && !e.Defects.Has(defect.AskingIgnored) ||
-		e.Defects.Has(defect.ImportWithoutAsking) || c.Cmd.Flags.Has(AsksItself)
+	f.asking = c.Session.Asking || e.upstream.Asking || c.Cmd.Flags.Has(AsksItself)
 	e.upstream.Asking = false
-	if e.Cluster.Up() || e.Defects.Has(defect.DownServes) {
-		return
+	switch {
+	case e.Cluster.Up():
+	case f.channels:
+		f.down = !e.Config.Bool("cluster-allow-pubsubshard-when-down")
+	default:
+		f.down, f.readsWhenDown = true, e.Config.Bool("cluster-allow-reads-when-down")
 	}
-	if f.channels {
-		f.down = !e.Config.Bool("cluster-allow-pubsubshard-when-down") || e.Defects.Has(defect.ShardChannelsDown)
-		return
-	}
-	f.down = !(e.replica && e.Defects.Has(defect.DownReplicaReads)) &&
-		!(f.queued != nil && e.Defects.Has(defect.ExecWhileDown))
-	f.readsWhenDown = e.Config.Bool("cluster-allow-reads-when-down") && !e.Defects.Has(defect.DownReadsRefused) &&
-		!(e.replica && e.Defects.Has(defect.ReplicasDownRefuse))
-	f.crossed = f.crossed && !(f.down && e.Defects.Has(defect.DownBeforeCrossSlot))
 }
 
-// lookAtOwner determines whether this node serves the slot, as its owner or as a replica.
+// lookAtOwner determines whether this node is the slot's owner or its replica, and whether a replica may serve.
 func (e *Engine) lookAtOwner(c *Call, f *facts) {
-	myself, s := e.Cluster.Myself(), c.Session
-	channels := f.channels &&
-		!(c.Cmd.Name == "spublish" && e.Defects.Has(defect.ReplicaSendsChannelsOn))
-	reads := (s.ReadOnly || e.upstream.ReadOnly) && !e.Defects.Has(defect.ReadOnlyIgnored) ||
-		e.Defects.Has(defect.ReadsUnasked)
-	writes := c.flags.Has(Write) ||
-		f.queued != nil && f.queued.flags.Has(Write) && !e.Defects.Has(defect.ExecWritesOnReplica)
-	writes = writes || e.takesForWrite(c.Cmd)
-	writes = writes && !(s.ReadOnly && e.Defects.Has(defect.ReadOnlyWrites)) ||
-		c.Cmd.Name == "xread" && e.Defects.Has(defect.ReplicaReadsNoStreams)
-	if e.replica && e.Defects.Has(defect.OrphansRedirect) &&
-		e.Host.PrimaryLink().State != replication.Connected.String() {
-		reads = false
-	}
-	writes = writes && !(c.inScript && e.Defects.Has(defect.ScriptsWriteOnReplica))
-	f.replicaReads = (reads || channels) && !writes && (myself.Primary == f.owner ||
-		myself.Primary != nil && e.Defects.Has(defect.ReadOnlyAnywhere))
-	f.ours = f.owner == myself || e.Defects.Has(defect.RedirectsNothing) ||
-		c.Cmd.Name == "exec" && e.Defects.Has(defect.ExecStays) ||
-		channels && e.Defects.Has(defect.ShardSubscribeAnywhere) ||
-		s.held && e.Defects.Has(defect.HeldWritesStay)
+	myself := e.Cluster.Myself()
+	f.ours = f.owner == myself
+	f.replicaOfOwner = f.owner == myself.Primary
+	f.readOnly = c.Session.ReadOnly || e.upstream.ReadOnly
+	f.anyWrites = c.flags.Has(Write) || f.queued != nil && f.queued.flags.Has(Write)
 }
 
 // redirect replies to a request that this node does not serve.

@@ -1,9 +1,6 @@
 package command
 
-import (
-	"github.com/clusterspec/clusterspec/reference/cluster"
-	"github.com/clusterspec/clusterspec/reference/defect"
-)
+import "github.com/clusterspec/clusterspec/reference/cluster"
 
 // verdict is the result of routing: the node that serves a request, or the reason why none does.
 type verdict uint8
@@ -30,11 +27,11 @@ type facts struct {
 
 	channels, migrates, writes bool   // it has shard channels; it is MIGRATE; it writes
 	queued                     *queue // the transaction of an EXEC
-	asking                     bool   // ASKING was sent, or the command implies it
+	anyWrites                  bool   // it writes, or a command of its transaction does
+	asking, readOnly           bool   // ASKING was sent, or the command implies it; READONLY was sent
 
-	down, readsWhenDown bool // the cluster is down for this request; reads are allowed nevertheless
-	replicaReads        bool // this is a replica of the owner and may serve the request
-	ours                bool // this node is the owner
+	down, readsWhenDown  bool // the cluster is down for this request; reads are allowed nevertheless
+	ours, replicaOfOwner bool // this node is the owner; it is a replica of the owner
 }
 
 // decide returns the first matching row of the table in docs/protocol/redirection.md.
@@ -60,31 +57,10 @@ func (f *facts) decide() verdict {
 		return tryAgain
 	case f.importing && f.asking: // 10
 		return serveHere
-	case f.replicaReads: // 11
+	case f.replicaOfOwner && (f.readOnly || f.channels) && !f.anyWrites: // 11
 		return serveHere
 	case f.ours: // 12
 		return serveHere
 	}
 	return moved // 13
-}
-
-// distort implements the defects that ignore or confuse the state of a slot.
-func (f *facts) distort(defects defect.Set, writes bool) {
-	if defects.Has(defect.NoTryAgain) {
-		f.present, f.several = f.present && !f.missing, false
-	}
-	f.migrates = f.migrates && !(f.importing && defects.Has(defect.ImportedStays))
-	if !f.migrating {
-		return
-	}
-	switch {
-	case f.channels:
-		f.missing = defects.Has(defect.ShardChannelsAsk)
-	case defects.Has(defect.NoAsk), f.queued != nil && defects.Has(defect.ExecIgnoresOpen):
-		f.missing = false
-	case defects.Has(defect.AskForPresent) && !f.missing:
-		f.missing, f.present = true, false
-	case defects.Has(defect.MigratingRefusesWrites) && f.present && writes:
-		f.missing = true // answered by TRYAGAIN
-	}
 }

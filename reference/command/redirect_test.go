@@ -241,3 +241,11 @@ func TestRouteDefects(t *testing.T) {
 		}
 	}
 }
+
+// TestOverlookedKeysMayBeEmpty sends an empty key to a node that looks for the option before each key.
+func TestOverlookedKeysMayBeEmpty(t *testing.T) {
+	b := view{defects: "storedist-anywhere"}.bench(t)
+	if got := b.do(b.client(), "MGET", expandTags("{o}"), ""); got != cross {
+		t.Errorf("got %q, want %q", got, cross)
+	}
+}
