@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"math"
+	"strconv"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/resp"
@@ -79,4 +80,36 @@ func (c *Call) timeoutArg(i int) (clock.Millis, bool) {
 		return 0, false
 	}
 	return c.Now.Mono + clock.Millis(n), true
+}
+
+// dbArg parses a database number, or replies with an error.
+func (c *Call) dbArg(i int) (int64, bool) {
+	n, ok := c.int32Arg(i)
+	limit := c.databaseCount()
+	if c.isSingle() {
+		limit = c.Config.Int("databases") // a cluster reports databases other than 0 with another error
+	}
+	if ok && (n < 0 || n >= limit) {
+		c.Error(errNoDatabase)
+		return 0, false
+	}
+	return n, ok
+}
+
+// int32Arg parses an argument as a C int, or replies with an error.
+func (c *Call) int32Arg(i int) (int64, bool) { return c.int32ArgOr(i, errNotInteger) }
+
+// int32ArgOr is int32Arg with another error reply.
+func (c *Call) int32ArgOr(i int, problem string) (int64, bool) {
+	n, ok := resp.ParseInt(c.Args[i])
+	if !ok {
+		c.Error(problem)
+		return 0, false
+	}
+	if n < math.MinInt32 || n > math.MaxInt32 {
+		c.Error("ERR value is out of range, value must between " + strconv.Itoa(math.MinInt32) + " and " +
+			strconv.Itoa(math.MaxInt32))
+		return 0, false
+	}
+	return n, true
 }

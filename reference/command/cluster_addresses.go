@@ -115,3 +115,23 @@ func cameByIPv6(s *Session) bool {
 	from, err := netip.ParseAddrPort(s.Addr)
 	return err == nil && from.Addr().Unmap().Is6()
 }
+
+// endpointType is cluster-preferred-endpoint-type.
+type endpointType uint8
+
+const (
+	endpointIP endpointType = iota
+	endpointHostname
+	endpointUnknown
+)
+
+// endpointTypeOf parses the option's value.
+func endpointTypeOf(text string) endpointType {
+	switch text {
+	case "hostname":
+		return endpointHostname
+	case "unknown-endpoint":
+		return endpointUnknown
+	}
+	return endpointIP
+}

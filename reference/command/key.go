@@ -2,13 +2,10 @@ package command
 
 import (
 	"bytes"
-	"math"
-	"strconv"
 
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
-	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
 // keyCommands are the commands for keys of any type; see also key_expire.go and key_scan.go.
@@ -204,38 +201,6 @@ func copyKey(c *Call) {
 func (c *Call) isTaken(database int, key []byte) (taken bool) {
 	c.in(database, func() { _, taken = c.LookupWrite(key) })
 	return taken
-}
-
-// dbArg parses a database number, or replies with an error.
-func (c *Call) dbArg(i int) (int64, bool) {
-	n, ok := c.int32Arg(i)
-	limit := c.databaseCount()
-	if c.isSingle() {
-		limit = c.Config.Int("databases") // a cluster reports databases other than 0 with another error
-	}
-	if ok && (n < 0 || n >= limit) {
-		c.Error(errNoDatabase)
-		return 0, false
-	}
-	return n, ok
-}
-
-// int32Arg parses an argument as a C int, or replies with an error.
-func (c *Call) int32Arg(i int) (int64, bool) { return c.int32ArgOr(i, errNotInteger) }
-
-// int32ArgOr is int32Arg with another error reply.
-func (c *Call) int32ArgOr(i int, problem string) (int64, bool) {
-	n, ok := resp.ParseInt(c.Args[i])
-	if !ok {
-		c.Error(problem)
-		return 0, false
-	}
-	if n < math.MinInt32 || n > math.MaxInt32 {
-		c.Error("ERR value is out of range, value must between " + strconv.Itoa(math.MinInt32) + " and " +
-			strconv.Itoa(math.MaxInt32))
-		return 0, false
-	}
-	return n, true
 }
 
 func move(c *Call) {

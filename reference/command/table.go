@@ -10,7 +10,7 @@ import (
 
 // groups is the command table, one list per file.
 var groups = [][]Command{
-	connectionCommands, clientCommands, trackingCommands, transactionCommands, pubsubCommands,
+	connectionCommands, clusterFlagCommands, clientCommands, trackingCommands, transactionCommands, pubsubCommands,
 	stringCommands, lcsCommands, bitCommands, bitfieldCommands, hyperloglogCommands, geoCommands, geoSearchCommands,
 	settingCommands, counterCommands, keyCommands, objectCommands, expiryCommands, databaseCommands,
 	listCommands, listMoveCommands, listWaitCommands, hashCommands, setCommands, setRandomCommands, setAlgebraCommands,
@@ -18,8 +18,8 @@ var groups = [][]Command{
 	arrayCommands, arrayInsertCommands, arraySearchCommands,
 	vectorSetCommands, vectorSearchCommands, vectorAttributeCommands,
 	streamCommands, streamReadCommands, streamGroupCommands, pendingEntryCommands, streamInfoCommands,
-	scriptCommands, functionCommands, serverCommands, saveCommands, shutdownCommands, infoCommands,
-	introspectionCommands, debugCommands,
+	scriptCommands, functionCommands, configCommands, timeCommands, saveCommands, shutdownCommands,
+	infoCommands, introspectionCommands, debugCommands,
 	slowlogCommands, commandlogCommands, hotkeysCommands,
 	latencyCommands, monitorCommands, memoryCommands, doctorCommands, moduleCommands, aclCommands,
 	clusterCommands, clusterAdminCommands, clusterScanCommands, moveCommands, pullCommands, slotStatsCommands,

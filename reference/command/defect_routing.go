@@ -186,11 +186,6 @@ func (e *Engine) misrouted(cmd *Command) bool {
 		e.Defects.Has(defect.RestoresAnywhere) && cmd.Flags.Has(AsksItself)
 }
 
-// redirectsFirst reports whether a defect redirects a request that its user may not send.
-func (e *Engine) redirectsFirst(r *Request) bool {
-	return e.Defects.Has(defect.RightsAfterRedirection) && e.Cluster != nil && r.key != nil && !e.Cluster.Owns(r.slot)
-}
-
 // takesForWrite reports whether a defect makes the node treat a command as a write.
 func (e *Engine) takesForWrite(cmd *Command) bool {
 	return e.Defects.Has(defect.ReadsTakenForWrites) && (strings.HasSuffix(cmd.Name, "_ro") || cmd.Name == "pfcount") ||
@@ -228,23 +223,4 @@ func (e *Engine) overlooks(c *Call, key []byte) bool {
 	}
 	at := slices.IndexFunc(c.Args, func(word []byte) bool { return len(word) > 0 && &word[0] == &key[0] })
 	return at > 0 && is(c.Args[at-1], option)
-}
-
-// InOneSlot implements the defect that treats all keys of a transaction in the append-only file as keys of the first
-// one's slot, until undo is called.
-func (e *Engine) InOneSlot(transaction [][][]byte) (undo func()) {
-	before := e.wrongSlot
-	if len(transaction) > 1 && e.Defects.Has(defect.FileInOneSlot) {
-		for _, args := range transaction {
-			var keys keyWalk
-			if cmd, _ := e.names.lookup(args); cmd != nil {
-				keys.enter(cmd, args)
-			}
-			if first, ok := keys.next(); ok {
-				e.wrongSlot = func([]byte) slot.Slot { return slot.Of(first) }
-				break
-			}
-		}
-	}
-	return func() { e.wrongSlot = before }
 }

@@ -57,3 +57,27 @@ func slotToLastBrace(key []byte) slot.Slot {
 	}
 	return slot.Slot(slot.CRC16(key) % slot.Count)
 }
+
+// InOneSlot implements the defect that treats all keys of a transaction in the append-only file as keys of the first
+// one's slot, until undo is called.
+func (e *Engine) InOneSlot(transaction [][][]byte) (undo func()) {
+	before := e.wrongSlot
+	if len(transaction) > 1 && e.Defects.Has(defect.FileInOneSlot) {
+		for _, args := range transaction {
+			var keys keyWalk
+			if cmd, _ := e.names.lookup(args); cmd != nil {
+				keys.enter(cmd, args)
+			}
+			if first, ok := keys.next(); ok {
+				e.wrongSlot = func([]byte) slot.Slot { return slot.Of(first) }
+				break
+			}
+		}
+	}
+	return func() { e.wrongSlot = before }
+}
+
+// takesSlotBeyond reports whether a defect accepts the number after the last slot.
+func (e *Engine) takesSlotBeyond(word []byte) bool {
+	return e.Defects.Has(defect.SlotBeyondTaken) && string(word) == "16384"
+}

@@ -3,14 +3,12 @@ package command
 import (
 	"bytes"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/clusterspec/clusterspec/reference/glob"
 )
 
-// serverCommands are CONFIG and other commands about the server. INFO and DEBUG have their own files.
-var serverCommands = []Command{
+var configCommands = []Command{
 	{
 		Name: "config", Arity: -2, Group: "server", Since: "2.0.0",
 		Complexity: "Depends on the subcommand", Summary: "Shows and changes the configuration",
@@ -39,11 +37,6 @@ var serverCommands = []Command{
 			"response_policy:all_succeeded"},
 		Syntax:  "<option> <value> [<option> <value> ...]",
 		Summary: "Changes options; one invalid value rejects all changes", Run: configSet,
-	},
-	{
-		Name: "time", Arity: 1, Flags: Loading | Stale | Fast, Group: "server", Since: "2.6.0", Complexity: "O(1)",
-		Tips: []string{"nondeterministic_output"}, Summary: "Returns the Unix time as seconds and microseconds",
-		Run: unixTime,
 	},
 }
 
@@ -135,10 +128,4 @@ func configRewrite(c *Call) {
 	}
 	c.Host.Notice("CONFIG REWRITE executed with success.")
 	c.OK()
-}
-
-func unixTime(c *Call) {
-	c.Reply.Array(2)
-	c.Reply.BulkString(strconv.FormatInt(int64(c.Now.Wall)/1000, 10))
-	c.Reply.BulkString(strconv.FormatInt(int64(c.Now.Wall)%1000*1000, 10))
 }
