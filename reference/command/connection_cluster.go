@@ -26,12 +26,12 @@ var clusterFlagCommands = []Command{
 
 func asking(c *Call) {
 	c.flag(&c.Session.Asking, true)
-	c.upstream.Asking = c.Defects.Has(defect.AskingForAll)
+	c.sharedFlags.asking = c.Defects.Has(defect.AskingForAll)
 }
 
 func readOnly(c *Call) {
 	c.flag(&c.Session.ReadOnly, true)
-	c.upstream.ReadOnly = c.Defects.Has(defect.ReadOnlyForAll)
+	c.sharedFlags.readOnly = c.Defects.Has(defect.ReadOnlyForAll)
 }
 
 func readWrite(c *Call) {

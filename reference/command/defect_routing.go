@@ -10,18 +10,30 @@ import (
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
+// sharedFlags are the last ASKING and READONLY of any client, for the defects that apply them to all clients.
+type sharedFlags struct{ asking, readOnly bool }
+
 // gatherDistorted is gather for a node with defects: it collects the true facts, and then applies the defects to them.
 func (e *Engine) gatherDistorted(c *Call, f *facts) {
 	var keys keyWalk
 	keys.begin(c)
 	first, ok := keys.next()
-	if e.misrouted(c.Cmd) || ok && len(first) == 0 && e.Defects.Has(defect.EmptyKeyAnywhere) {
+	if e.misrouted(c.Cmd) {
 		return // as if there were no keys
+	}
+	shared := e.sharedFlags
+	e.sharedFlags.asking = false
+	if ok && len(first) == 0 && e.Defects.Has(defect.EmptyKeyAnywhere) {
+		return
 	}
 	if ok && c.Cmd.Flags.Has(ShardChannel) && e.Defects.Has(defect.ChannelTagsIgnored) {
 		c.first, c.firstSlot = first, slot.Slot(slot.CRC16(first)%slot.Count) // gather does not hash c.first again
 	}
+	readOnly := c.Session.ReadOnly
+	c.Session.ReadOnly = readOnly || shared.readOnly
 	e.gather(c, f)
+	c.Session.ReadOnly = readOnly
+	f.asking = f.asking || shared.asking
 	if !f.hasKeys {
 		return
 	}

@@ -82,6 +82,7 @@ type Engine struct {
 	watched       map[string][]*Session
 	caches        caches
 	listed        map[slot.Slot][][]byte // for the defect MigratedStayListed
+	sharedFlags   sharedFlags            // for the defects AskingForAll and ReadOnlyForAll
 	countedTwice  int                    // for the defect AtomicCountsTwice
 	lastQueue     *queue                 // queue of the last transaction, whose memory is reused
 	caller        *Session               // session of the running request; nil between requests

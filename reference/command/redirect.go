@@ -69,7 +69,7 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 		f.queued != nil && f.queued.flags.Has(PubSub) && e.differs("Pub/Sub in EXEC")
 	f.migrates = c.Cmd.Name == "migrate"
 	// a replica knows the open slots of its primary, and serves them after READONLY
-	serves := !e.replica || c.Session.ReadOnly || e.upstream.ReadOnly
+	serves := !e.replica || c.Session.ReadOnly
 	f.migrating = serves && f.owner == m.Myself().ShardPrimary() && m.Migrating(at) != nil
 	f.importing = serves && !f.migrating && m.Importing(at) != nil
 	if f.owner == nil && !e.differs("CROSSSLOT first") {
@@ -96,8 +96,7 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 // lookAtState determines the state of the cluster and the flags of the client.
 func (e *Engine) lookAtState(c *Call, f *facts) {
 	f.writes = c.flags.Has(Write)
-	f.asking = c.Session.Asking || e.upstream.Asking || c.Cmd.Flags.Has(AsksItself)
-	e.upstream.Asking = false
+	f.asking = c.Session.Asking || c.Cmd.Flags.Has(AsksItself)
 	switch {
 	case e.Cluster.Up():
 	case f.channels:
@@ -112,7 +111,7 @@ func (e *Engine) lookAtOwner(c *Call, f *facts) {
 	myself := e.Cluster.Myself()
 	f.ours = f.owner == myself
 	f.replicaOfOwner = f.owner == myself.Primary
-	f.readOnly = c.Session.ReadOnly || e.upstream.ReadOnly
+	f.readOnly = c.Session.ReadOnly
 	f.anyWrites = c.flags.Has(Write) || f.queued != nil && f.queued.flags.Has(Write)
 }
 
