@@ -7,7 +7,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 )
 
-// Rewriting the append-only file. A new incremental file is started together with a snapshot (snapshot.go). When the
+// Rewriting the append-only file. A new incremental file is started together with a snapshot (snapshot_saver.go). When the
 // snapshot is on disk, the two replace all earlier files. Until then a restart loads the earlier files.
 
 // rewriting is the state of rewrites.

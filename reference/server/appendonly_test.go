@@ -361,17 +361,17 @@ func TestFullDiskUnderAppendOnlyFile(t *testing.T) {
 			t.Skip("there is no /dev/full here")
 		}
 		var good diskFile
-		s.between(func() { good, s.duties.appender.file = s.duties.appender.file, full })
+		s.between(func() { good, s.driver.appender.file = s.driver.appender.file, full })
 		c.do(t, "+OK", "SET", "second", "v") // accepted before the failure is noticed
 		eventually(t, "the refusal of writes", func() bool {
 			return strings.HasPrefix(c.say(t, "SET", "third", "v"), "-MISCONF Errors writing to the AOF file")
 		})
 		c.do(t, "v", "GET", "second")
-		s.between(func() { s.duties.appender.file = good })
+		s.between(func() { s.driver.appender.file = good })
 		eventually(t, "writes to be taken again", func() bool { return c.say(t, "SET", "third", "v") == "+OK" })
 		c.do(t, "+OK", "CONFIG", "SET", "appendfsync", "always")
 		c.do(t, "+OK", "SET", "fourth", "v")
-		s.between(func() { s.duties.appender.file = full })
+		s.between(func() { s.driver.appender.file = full })
 		fmt.Fprint(c.conn, "SET fifth v\r\n")
 		if reply, err := c.reader.ReadString('\n'); err == nil {
 			t.Fatalf("a write that is not on the disk was answered: %s", reply)

@@ -2,7 +2,7 @@
 // decides, in the order that package node prescribes.
 //
 //	server.go          Server: starts, stops, kills and pauses a node
-//	duties.go          carries out a node's Effects at the end of each turn
+//	driver.go          carries out a node's Effects at the end of each turn
 //	epoll_linux.go     the event loop of Linux: one goroutine, non-blocking sockets
 //	portable.go        the same with package net, for other systems
 //	security.go        TLS by the options tls-*; secured_linux.go and pipe.go connect it to the event loop of Linux

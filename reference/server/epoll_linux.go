@@ -25,7 +25,7 @@ const (
 // never changes goroutines. System calls that cannot block are made raw, because notifying the Go scheduler costs more
 // than the calls themselves.
 type epoll struct {
-	*duties
+	*driver
 	poller
 	wake    int // eventfd for do
 	sockets []*socket
@@ -54,8 +54,8 @@ type socket struct {
 	secured   *secured // nil: no TLS
 }
 
-func newLoop(d *duties, client, bus []net.Listener) (loop, error) {
-	l := &epoll{duties: d}
+func newLoop(d *driver, client, bus []net.Listener) (loop, error) {
+	l := &epoll{driver: d}
 	if err := l.open(); err != nil {
 		return nil, fmt.Errorf("preparing to wait for connections: %w", err)
 	}

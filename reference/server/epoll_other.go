@@ -12,6 +12,6 @@ import (
 var pages keyspace.Memory
 
 // newLoop returns the loop for package net.
-func newLoop(d *duties, client, bus []net.Listener) (loop, error) {
+func newLoop(d *driver, client, bus []net.Listener) (loop, error) {
 	return newPortable(d, client, bus), nil
 }

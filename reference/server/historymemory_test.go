@@ -92,7 +92,7 @@ func describe(events []event) string {
 type memoryNode struct {
 	disk    *memoryDisk
 	log     io.Writer
-	duties  *duties
+	driver  *driver
 	time    time.Time
 	sleep   time.Duration // until the node has work
 	conn    *node.Conn
@@ -108,10 +108,10 @@ func newMemoryNode(log io.Writer) *memoryNode {
 
 func (n *memoryNode) now() clock.Millis { return clock.Millis(n.time.UnixMilli()) }
 func (n *memoryNode) troubled() bool    { return n.disk.refused }
-func (n *memoryNode) ended() bool       { return n.disk.dead || n.duties.exit != nil }
+func (n *memoryNode) ended() bool       { return n.disk.dead || n.driver.exit != nil }
 
 func (n *memoryNode) killed() bool {
-	return n.disk.dead || n.duties.exit != nil && n.duties.exit.Code != 0
+	return n.disk.dead || n.driver.exit != nil && n.driver.exit.Code != 0
 }
 
 // flush, hangup, dial and relink implement streams.
@@ -121,7 +121,7 @@ func (n *memoryNode) flush(c *node.Conn) {
 	}
 	for len(c.Out()) > 0 {
 		n.replies = append(n.replies, c.Out()...)
-		n.duties.node.Wrote(n.duties.now(), c, len(c.Out()))
+		n.driver.node.Wrote(n.driver.now(), c, len(c.Out()))
 	}
 }
 func (n *memoryNode) hangup(*node.Conn) {}
@@ -153,12 +153,12 @@ func (n *memoryNode) begin(options []string) error {
 	if err != nil {
 		return err
 	}
-	d := &duties{node: life, config: parsed, log: log, start: began, clock: func() time.Time { return n.time },
+	d := &driver{node: life, config: parsed, log: log, start: began, clock: func() time.Time { return n.time },
 		ready: make(chan struct{}), links: wholeNetwork{}}
 	d.dumper = newDumper(n.disk, parsed, nil)
 	d.appender = &appender{disk: n.disk, options: parsed, background: func(f func()) { n.jobs = append(n.jobs, f) },
 		flushed: func(err error) { life.Flushed(d.now(), err) }}
-	n.duties = d
+	n.driver = d
 	n.turn()
 	for life.Loading() && !n.ended() {
 		n.turn()
@@ -172,10 +172,10 @@ func (n *memoryNode) begin(options []string) error {
 
 // findStrays returns an error if there are files of the append-only file that would never be deleted or overwritten.
 func (n *memoryNode) findStrays() error {
-	if !n.duties.config.Bool("appendonly") || n.disk.dead {
+	if !n.driver.config.Bool("appendonly") || n.disk.dead {
 		return nil
 	}
-	manifest, err := readManifest(n.disk, n.duties.config)
+	manifest, err := readManifest(n.disk, n.driver.config)
 	if err != nil {
 		return err
 	}
@@ -200,11 +200,11 @@ func (n *memoryNode) findStrays() error {
 	return nil
 }
 
-func (n *memoryNode) turn() { n.sleep = n.duties.turn(n) }
+func (n *memoryNode) turn() { n.sleep = n.driver.turn(n) }
 
 // work runs a random job of the background work, if there is any.
 func (n *memoryNode) work() bool {
-	waiting := len(n.jobs) + min(len(n.duties.dumper.queue), 1)
+	waiting := len(n.jobs) + min(len(n.driver.dumper.queue), 1)
 	if waiting == 0 {
 		return false
 	}
@@ -214,9 +214,9 @@ func (n *memoryNode) work() bool {
 		job()
 		return true
 	}
-	step, _ := n.duties.dumper.next()
-	if err, told := n.duties.dumper.carryOut(step); told {
-		n.duties.node.Dumped(n.duties.now(), step.Run, err)
+	step, _ := n.driver.dumper.next()
+	if err, told := n.driver.dumper.carryOut(step); told {
+		n.driver.node.Dumped(n.driver.now(), step.Run, err)
 	}
 	return true
 }
@@ -233,7 +233,7 @@ func (n *memoryNode) live(until time.Time) {
 func (n *memoryNode) happen(e event) (ended bool) {
 	n.rand = rand.New(rand.NewPCG(e.chance, 1))
 	n.disk.rand = n.rand
-	alive := n.duties != nil && !n.ended()
+	alive := n.driver != nil && !n.ended()
 	switch e.kind {
 	case pass:
 		until := n.time.Add(time.Duration(e.n) * time.Millisecond)
@@ -254,7 +254,7 @@ func (n *memoryNode) happen(e event) (ended bool) {
 	case cutPower:
 		n.disk.cutPower()
 	}
-	return n.duties == nil || n.ended()
+	return n.driver == nil || n.ended()
 }
 
 func (n *memoryNode) ask(chance uint64, words ...string) (reply string, ended bool, err error) {
@@ -267,7 +267,7 @@ func (n *memoryNode) ask(chance uint64, words ...string) (reply string, ended bo
 		replies++
 	}
 	n.replies = nil
-	n.duties.node.Receive(n.duties.now(), n.conn, request)
+	n.driver.node.Receive(n.driver.now(), n.conn, request)
 	n.turn()
 	for tries := 0; !n.ended(); tries++ {
 		if r := bufio.NewReader(bytes.NewReader(n.replies)); len(n.replies) > 0 {
@@ -282,7 +282,7 @@ func (n *memoryNode) ask(chance uint64, words ...string) (reply string, ended bo
 			}
 		}
 		if tries == 10_000 {
-			return "", false, fmt.Errorf("%v is not answered; it is %v", words, n.time.Sub(n.duties.start))
+			return "", false, fmt.Errorf("%v is not answered; it is %v", words, n.time.Sub(n.driver.start))
 		}
 		n.live(n.time.Add(time.Second))
 	}

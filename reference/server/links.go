@@ -33,7 +33,7 @@ func (wholeNetwork) Carries(*node.Conn) bool                     { return true }
 type heldDial struct{}
 
 // holdDial reports whether a dial has to wait.
-func (d *duties) holdDial(c *node.Conn) bool {
+func (d *driver) holdDial(c *node.Conn) bool {
 	if d.links.MayDial(c) {
 		return false
 	}
@@ -43,7 +43,7 @@ func (d *duties) holdDial(c *node.Conn) bool {
 }
 
 // redial starts the dials that were waiting, unless the node has cancelled them.
-func (d *duties) redial(s streams) {
+func (d *driver) redial(s streams) {
 	held := d.heldDials
 	d.heldDials = nil
 	for _, c := range held {
@@ -54,7 +54,7 @@ func (d *duties) redial(s streams) {
 }
 
 // forgetDialled reports the end of a connection that we dialled.
-func (d *duties) forgetDialled(c *node.Conn) {
+func (d *driver) forgetDialled(c *node.Conn) {
 	if c.Addr != "" && c.Local.IsValid() {
 		d.links.Ended(c.Local)
 	}

@@ -90,10 +90,10 @@ func (c *clientPort) follow(changed []string) (failed string, err error) {
 			c.server.log.print(node.Warning, problem.Error())
 			return changed[i], errors.New("Unable to update TLS configuration. Check server logs.") //lint:ignore ST1005 Redis's text
 		}
-		before := c.server.duties.security.Swap(security)
+		before := c.server.driver.security.Swap(security)
 		defer func() {
 			if err != nil {
-				c.server.duties.security.Store(before)
+				c.server.driver.security.Store(before)
 			}
 		}()
 	}
@@ -125,7 +125,7 @@ func (c *clientPort) follow(changed []string) (failed string, err error) {
 			return changed[i], err
 		}
 	}
-	c.server.duties.node.ListensAt(uint16(c.port), uint16(c.tlsPort))
+	c.server.driver.node.ListensAt(uint16(c.port), uint16(c.tlsPort))
 	return "", nil
 }
 

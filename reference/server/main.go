@@ -176,7 +176,7 @@ func (s *Server) obey(signals <-chan os.Signal) {
 			}
 			return
 		}
-		if s.duties.stayed.Swap(false) {
+		if s.driver.stayed.Swap(false) {
 			asked = false
 		}
 		if asked && sig == os.Interrupt {
@@ -190,7 +190,7 @@ func (s *Server) obey(signals <-chan os.Signal) {
 			name, option = "SIGINT", "shutdown-on-sigint"
 		}
 		s.log.print(node.Notice, "Received "+name+" scheduling shutdown...")
-		s.loop.do(func() { s.duties.node.StopAs(s.duties.now(), shutdownHow(s.config.String(option))) })
+		s.loop.do(func() { s.driver.node.StopAs(s.driver.now(), shutdownHow(s.config.String(option))) })
 	}
 }
 

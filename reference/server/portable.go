@@ -13,7 +13,7 @@ import (
 // portable is the loop for package net. The goroutine of run owns the node. Every connection has a goroutine for
 // reading and one for writing, which pass functions to the owner.
 type portable struct {
-	*duties
+	*driver
 	listeners []net.Listener
 	calls     chan func() // unbuffered: a function that was accepted is also called
 	ended     chan struct{}
@@ -33,8 +33,8 @@ type stream struct {
 	err   error  // write error while the link was cut
 }
 
-func newPortable(d *duties, client, bus []net.Listener) loop {
-	l := &portable{duties: d, calls: make(chan func()), ended: make(chan struct{}), open: make(map[*stream]struct{})}
+func newPortable(d *driver, client, bus []net.Listener) loop {
+	l := &portable{driver: d, calls: make(chan func()), ended: make(chan struct{}), open: make(map[*stream]struct{})}
 	l.listeners = append(l.listeners, client...)
 	l.listeners = append(l.listeners, bus...)
 	for _, listener := range client {

@@ -76,7 +76,7 @@ func (s *search) look() time.Duration {
 	own := s.own(func(own *discovery.View) {
 		seeds, _ = config.Seeds(s.server.config.String("cluster-seeds")) // the option is valid
 		if dialsSecured(s.server.config, node.BusOut) {
-			secured = s.server.duties.security.Load().dials
+			secured = s.server.driver.security.Load().dials
 		}
 		user, password = s.server.config.String("masteruser"), s.server.config.String("masterauth")
 		alone, seeks = !own.HasSlots, s.seeker.Seeks(own)
@@ -171,7 +171,7 @@ func (s *search) meet(answers []discovery.Answer) {
 		s.say(next.Address, "Joining the cluster of the seed "+next.Address)
 		colon := strings.LastIndexByte(next.Address, ':')
 		port, _ := strconv.Atoi(next.Address[colon+1:]) // plainAddress has written it
-		if err := n.Meet(s.server.duties.now(), next.Address[:colon], port,
+		if err := n.Meet(s.server.driver.now(), next.Address[:colon], port,
 			cmp.Or(next.View.BusPort, port+busPortOffset)); err != nil {
 			s.say(next.Address, err.Error())
 		}

@@ -50,7 +50,7 @@ type Server struct {
 	log       *logger
 	start     time.Time // time 0 of the monotonic clock
 	loop      loop
-	duties    *duties
+	driver    *driver
 	nodesFile *nodesFile             // nil without cluster mode
 	addr      atomic.Pointer[string] // address for clients
 	bus       int                    // port of the cluster bus, which does not change
@@ -67,7 +67,7 @@ type Server struct {
 // loop is the event loop of a node.
 type loop interface {
 	streams
-	// run serves until duties.over, then closes all sockets.
+	// run serves until driver.over, then closes all sockets.
 	run()
 	// do runs f in the loop's goroutine, before a turn. It returns false if the loop has ended.
 	do(f func()) bool
@@ -101,36 +101,36 @@ func Start(o Options) (*Server, error) {
 	}
 	s.log.replica.Store(n.IsReplica())
 	s.logStart()
-	s.duties = &duties{
+	s.driver = &driver{
 		ready: make(chan struct{}), node: n, config: s.config, nodesFile: s.nodesFile, log: s.log,
 		oom: newOOMScore(s.config, s.log), start: s.start, clock: time.Now, links: o.Links, killing: s.killed,
 		alone: o.alone && runtime.GOMAXPROCS(0) > 1,
 	}
-	s.duties.security.Store(security)
-	if s.duties.links == nil {
-		s.duties.links = wholeNetwork{}
+	s.driver.security.Store(security)
+	if s.driver.links == nil {
+		s.driver.links = wholeNetwork{}
 	}
-	s.duties.dumper = newDumper(systemDisk{}, s.config, func(run uint64, err error) {
-		s.loop.do(func() { n.Dumped(s.duties.now(), run, err) })
+	s.driver.dumper = newDumper(systemDisk{}, s.config, func(run uint64, err error) {
+		s.loop.do(func() { n.Dumped(s.driver.now(), run, err) })
 	})
-	go s.duties.dumper.work()
-	s.duties.appender = &appender{disk: systemDisk{}, options: s.config, background: func(f func()) { go f() },
+	go s.driver.dumper.work()
+	s.driver.appender = &appender{disk: systemDisk{}, options: s.config, background: func(f func()) { go f() },
 		flushed: func(err error) {
-			s.loop.do(func() { n.Flushed(s.duties.now(), err) })
+			s.loop.do(func() { n.Flushed(s.driver.now(), err) })
 		}}
 	if o.Portable {
-		s.loop = newPortable(s.duties, clientListeners, busListeners)
-	} else if s.loop, err = newLoop(s.duties, clientListeners, busListeners); err != nil {
+		s.loop = newPortable(s.driver, clientListeners, busListeners)
+	} else if s.loop, err = newLoop(s.driver, clientListeners, busListeners); err != nil {
 		closeAll(listeners)
-		s.duties.dumper.close()
+		s.driver.dumper.close()
 		s.nodesFile.close()
 		return nil, err
 	}
 	clients := newClientPort(s)
 	s.config.Apply, s.bus = clients.follow, clients.bus
 	s.reachedAt(clients.bind, cmp.Or(clients.port, clients.tlsPort))
-	s.duties.turn(s.loop) // saves the nodes.conf of a fresh node before any other node learns of it
-	if s.duties.over() {
+	s.driver.turn(s.loop) // saves the nodes.conf of a fresh node before any other node learns of it
+	if s.driver.over() {
 		s.serve()
 		return nil, s.err
 	}
@@ -293,20 +293,20 @@ type loggedError struct{ error }
 
 func (s *Server) serve() {
 	s.loop.run()
-	s.duties.dumper.close()
-	s.duties.appender.close()
-	s.duties.node.Close()
+	s.driver.dumper.close()
+	s.driver.appender.close()
+	s.driver.node.Close()
 	s.nodesFile.close()
-	if path := s.config.String("unixsocket"); path != "" && s.duties.exit != nil {
+	if path := s.config.String("unixsocket"); path != "" && s.driver.exit != nil {
 		os.Remove(inDir(s.config, path))
 	}
-	if exit := s.duties.exit; exit != nil {
+	if exit := s.driver.exit; exit != nil {
 		s.log.print(node.Warning, exit.Message)
 		if exit.Code != 0 {
 			s.err = loggedError{errors.New(exit.Message)}
 		}
 	}
-	if s.duties.killed {
+	if s.driver.killed {
 		<-s.killed
 		s.err = s.killReason
 	}
@@ -325,7 +325,7 @@ func (s *Server) reachedAt(bind string, port int) {
 // Ready waits until the node has loaded its data, or returns why it will not.
 func (s *Server) Ready(ctx context.Context) error {
 	select {
-	case <-s.duties.ready:
+	case <-s.driver.ready:
 		return nil
 	case <-s.done:
 		return errors.New("the node has ended")
@@ -346,7 +346,7 @@ func (s *Server) Wait() error {
 // Stop shuts the node down like SIGTERM: a primary waits for its replicas, and a snapshot is saved if there are save
 // points, unless shutdown-on-sigterm says otherwise. It returns when the ports are closed.
 func (s *Server) Stop(ctx context.Context) error {
-	s.loop.do(func() { s.duties.node.StopAs(s.duties.now(), shutdownHow(s.config.String("shutdown-on-sigterm"))) })
+	s.loop.do(func() { s.driver.node.StopAs(s.driver.now(), shutdownHow(s.config.String("shutdown-on-sigterm"))) })
 	select {
 	case <-s.done:
 		return nil
@@ -367,7 +367,7 @@ func (s *Server) kill(reason error) {
 	})
 	s.paused = false
 	s.pause.Unlock()
-	s.loop.do(func() { s.duties.killed = true })
+	s.loop.do(func() { s.driver.killed = true })
 	<-s.done
 }
 
@@ -402,7 +402,7 @@ func (s *Server) Pause() (resume func()) {
 func (s *Server) Relink() { s.between(s.loop.relink) }
 
 // Do calls f with the node between two turns. It returns false if the node has stopped. f must not call the Server.
-func (s *Server) Do(f func(*node.Node)) bool { return s.between(func() { f(s.duties.node) }) }
+func (s *Server) Do(f func(*node.Node)) bool { return s.between(func() { f(s.driver.node) }) }
 
 // between calls f between two turns, unless the node has stopped.
 func (s *Server) between(f func()) bool {

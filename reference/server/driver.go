@@ -10,8 +10,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/node"
 )
 
-// duties has what all event loops do for a node. They differ in how they transfer data.
-type duties struct {
+// driver has what all event loops do for a node. They differ in how they transfer data.
+type driver struct {
 	node      *node.Node
 	config    *config.Config
 	nodesFile *nodesFile
@@ -48,17 +48,17 @@ type streams interface {
 }
 
 // now reads both clocks.
-func (d *duties) now() clock.Instant {
+func (d *driver) now() clock.Instant {
 	t := d.clock()
 	d.at = clock.Instant{Mono: clock.Millis(t.Sub(d.start) / time.Millisecond), Wall: clock.Millis(t.UnixMilli())}
 	return d.at
 }
 
 // over reports whether the loop has to stop.
-func (d *duties) over() bool { return d.killed || d.exit != nil }
+func (d *driver) over() bool { return d.killed || d.exit != nil }
 
 // sleep blocks, unless the node is killed meanwhile.
-func (d *duties) sleep(micros clock.Micros) {
+func (d *driver) sleep(micros clock.Micros) {
 	select {
 	case <-time.After(time.Duration(micros) * time.Microsecond):
 	case <-d.killing:
@@ -66,7 +66,7 @@ func (d *duties) sleep(micros clock.Micros) {
 }
 
 // appendToFile carries out an AppendStep. An Exit ends the turn.
-func (d *duties) appendToFile(step *command.AppendStep) *node.Exit {
+func (d *driver) appendToFile(step *command.AppendStep) *node.Exit {
 	files := step.Switch
 	if files != nil && files.First {
 		if exit := d.node.FilesSwitched(d.at, d.appender.change(files)); exit != nil {
@@ -85,7 +85,7 @@ func (d *duties) appendToFile(step *command.AppendStep) *node.Exit {
 }
 
 // dump carries out a step of a snapshot, or queues it.
-func (d *duties) dump(step command.DumpStep) {
+func (d *driver) dump(step command.DumpStep) {
 	if step.AtOnce {
 		d.node.Dumped(d.at, step.Run, d.dumper.now(step))
 		return
@@ -95,7 +95,7 @@ func (d *duties) dump(step command.DumpStep) {
 
 // turn runs the due work of the node and carries out its Effects, in the order that reference/node requires. It returns
 // how long the loop may sleep.
-func (d *duties) turn(s streams) time.Duration {
+func (d *driver) turn(s streams) time.Duration {
 	now := d.now()
 	effects := d.node.Turn(now)
 	if effects.Sleep > 0 {
