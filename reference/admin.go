@@ -47,7 +47,7 @@ func (c *Cluster) AddReplica(ctx context.Context, primary *Node) (*Node, error) 
 
 // add starts a node; with the id of a primary, as its replica.
 func (c *Cluster) add(ctx context.Context, primary string) (*Node, error) {
-	known, err := c.nodeBut(nil)
+	known, err := c.otherNode(nil)
 	if err != nil {
 		return nil, fmt.Errorf("adding a node: %w", err)
 	}
@@ -85,7 +85,7 @@ func (c *Cluster) add(ctx context.Context, primary string) (*Node, error) {
 
 // RemoveNode stops a node and makes all others forget it. It fails if the node owns slots: call MoveSlots first.
 func (c *Cluster) RemoveNode(ctx context.Context, n *Node) error {
-	known, err := c.nodeBut(n)
+	known, err := c.otherNode(n)
 	if err != nil {
 		return fmt.Errorf("removing node %s: %w", n.addr, err)
 	}
@@ -111,8 +111,8 @@ func (c *Cluster) RemoveNode(ctx context.Context, n *Node) error {
 	return c.WaitAgreed(ctx)
 }
 
-// nodeBut returns another node that replies.
-func (c *Cluster) nodeBut(not *Node) (*Node, error) {
+// otherNode returns another node that replies.
+func (c *Cluster) otherNode(not *Node) (*Node, error) {
 	for _, n := range c.Nodes() {
 		if n != not && n.answers() {
 			return n, nil

@@ -86,7 +86,7 @@ func (c *Cluster) disagreement(ctx context.Context) error {
 	if first == nil {
 		return errors.New("no node runs")
 	}
-	agreed := views[first].picture(views)
+	agreed := views[first].summary(views)
 	for n, v := range views {
 		for m, other := range views {
 			line, known := v.lines[other.id]
@@ -99,7 +99,7 @@ func (c *Cluster) disagreement(ctx context.Context) error {
 				return fmt.Errorf("node %s has no link to %s", n.addr, m.addr)
 			}
 		}
-		if own := v.picture(views); own != agreed {
+		if own := v.summary(views); own != agreed {
 			return fmt.Errorf("node %s says\n%sbut node %s says\n%s", n.addr, own, first.addr, agreed)
 		}
 	}
@@ -116,9 +116,9 @@ func (c *Cluster) ownerThatIsDown(v view) error {
 	return nil
 }
 
-// picture returns the part of a view on which all nodes must agree: the owners of slots, and the state of the nodes
+// summary returns the part of a view on which all nodes must agree: the owners of slots, and the state of the nodes
 // that reply.
-func (v view) picture(views map[*Node]view) string {
+func (v view) summary(views map[*Node]view) string {
 	answering := map[string]bool{}
 	for _, other := range views {
 		answering[other.id] = true

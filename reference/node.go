@@ -178,7 +178,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.server == nil {
 		return nil
 	}
-	n.goOn()
+	n.resumeLocked()
 	err := n.server.Stop(ctx)
 	n.server = nil
 	return err
@@ -207,10 +207,10 @@ func (n *Node) Pause() {
 func (n *Node) Resume() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.goOn()
+	n.resumeLocked()
 }
 
-func (n *Node) goOn() {
+func (n *Node) resumeLocked() {
 	if n.resume != nil {
 		n.resume()
 		n.resume = nil

@@ -3,7 +3,7 @@ package acl
 import "strings"
 
 // describeEffect returns rules with the effect of p, however it was given. Redis did so before 7.2. It begins with
-// +@all or -@all, goes on with the categories that fit better than they harm, and corrects single commands.
+// +@all or -@all, adds the categories that fix more than they break, and corrects single commands.
 func (p *permissions) describeEffect() string {
 	e := effect{wanted: p, left: make(map[int]bool)}
 	e.apply(!p.future, "@all")

@@ -36,12 +36,12 @@ type Users struct {
 // NewUsers returns a set with the default user, who may do everything without a password.
 func NewUsers(commands *Commands) *Users {
 	us := &Users{commands: commands}
-	us.byName = map[string]*User{Default: us.almighty()}
+	us.byName = map[string]*User{Default: us.initialDefaultUser()}
 	return us
 }
 
-// almighty returns the initial default user.
-func (us *Users) almighty() *User {
+// initialDefaultUser returns the initial default user.
+func (us *Users) initialDefaultUser() *User {
 	u := us.newUser(Default)
 	for _, rule := range []string{"+@all", "~*", "&*", "on", "nopass"} {
 		if err := u.set(rule); err != nil {
@@ -140,7 +140,7 @@ func (us *Users) Load(text, path string) error {
 	}
 	standard, next := us.byName[Default], loaded[Default]
 	if next == nil {
-		next = us.almighty()
+		next = us.initialDefaultUser()
 	}
 	*standard = *next
 	loaded[Default] = standard

@@ -139,11 +139,11 @@ func (w *BaseWriter) Part(r *keyspace.Reading, enough func() bool) (complete boo
 }
 
 // add adds an element to the current command, and reports whether the command is complete.
-func (w *BaseWriter) add(key []byte, kind keyspace.Kind, e keyspace.Element) (complete bool) {
-	switch kind {
-	case keyspace.HashKind, keyspace.ArrayKind:
+func (w *BaseWriter) add(key []byte, typ keyspace.Type, e keyspace.Element) (complete bool) {
+	switch typ {
+	case keyspace.HashType, keyspace.ArrayType:
 		w.words = append(w.words, e.Text, e.Value)
-	case keyspace.ZSetKind:
+	case keyspace.ZSetType:
 		w.words = append(w.words, score(e.Score), e.Text)
 	default:
 		w.words = append(w.words, e.Text)
@@ -153,20 +153,20 @@ func (w *BaseWriter) add(key []byte, kind keyspace.Kind, e keyspace.Element) (co
 	if w.elements < elementsMax && w.bytes < elementBytes {
 		return false
 	}
-	w.flush(key, kind)
+	w.flush(key, typ)
 	return true
 }
 
 // adders are the commands that add elements.
-var adders = map[keyspace.Kind]string{
-	keyspace.ListKind: "RPUSH", keyspace.SetKind: "SADD", keyspace.HashKind: "HMSET", keyspace.ZSetKind: "ZADD",
-	keyspace.ArrayKind: "ARMSET",
+var adders = map[keyspace.Type]string{
+	keyspace.ListType: "RPUSH", keyspace.SetType: "SADD", keyspace.HashType: "HMSET", keyspace.ZSetType: "ZADD",
+	keyspace.ArrayType: "ARMSET",
 }
 
 // flush writes the current command, if there is one.
-func (w *BaseWriter) flush(key []byte, kind keyspace.Kind) {
+func (w *BaseWriter) flush(key []byte, typ keyspace.Type) {
 	if w.elements > 0 {
-		w.command(adders[kind], append([][]byte{key}, w.words...)...)
+		w.command(adders[typ], append([][]byte{key}, w.words...)...)
 	}
 	clear(w.words)
 	w.words, w.elements, w.bytes = w.words[:0], 0, 0

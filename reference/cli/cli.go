@@ -231,7 +231,7 @@ func runCluster(cmd *cobra.Command, f startFlags) error {
 	defer stop()
 	cluster, err := startNodes(ctx, options)
 	if err != nil {
-		return inWords(err)
+		return withAdvice(err)
 	}
 	if err := describe(cmd.OutOrStdout(), cluster, f); err != nil {
 		return errors.Join(err, cluster.Close())
@@ -275,7 +275,7 @@ func (f startFlags) clusterOptions() (reference.Options, error) {
 				"bus", f.port, nodes, portMax, reference.BusPortOffset)
 	}
 	if f.bind != "127.0.0.1" {
-		o.Config["protected-mode"] = "no" // whoever listens on other addresses wants to be reached there
+		o.Config["protected-mode"] = "no" // otherwise the other addresses would refuse clients
 	}
 	if direct := directClients(f.bind, f.announceIP); direct != "" {
 		o.Config["cluster-direct-clients"] = direct

@@ -11,8 +11,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference"
 )
 
-// inWords adds advice to a start error that is due to the machine's configuration.
-func inWords(err error) error {
+// withAdvice adds advice to a start error that is due to the machine's configuration.
+func withAdvice(err error) error {
 	var socket *net.OpError
 	if errors.Is(err, syscall.EADDRINUSE) && errors.As(err, &socket) {
 		use := ""
@@ -38,9 +38,9 @@ func inWords(err error) error {
 
 // rewordedError is an error with a different text.
 type rewordedError struct {
-	words string
+	text string
 	error
 }
 
-func (t rewordedError) Error() string { return t.words }
+func (t rewordedError) Error() string { return t.text }
 func (t rewordedError) Unwrap() error { return t.error }

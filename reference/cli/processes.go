@@ -180,7 +180,7 @@ func part() *cobra.Command {
 			}()
 			for _, line := range lines {
 				if err := all.start(line); err != nil {
-					fmt.Fprintln(cmd.OutOrStdout(), inWords(err))
+					fmt.Fprintln(cmd.OutOrStdout(), withAdvice(err))
 					return nil // the process that reads this reports the error
 				}
 			}

@@ -17,7 +17,7 @@ type ReplyError string
 func (e ReplyError) Error() string { return string(e) }
 
 // Forget removes a node and blacklists it, so that gossip cannot add it again for BlacklistTTL. The other nodes are
-// told to do the same (docs/protocol/bus.md, FORGOTTEN_NODE), so forgetting a node twice is no error.
+// told to do the same (docs/protocol/bus.md, FORGOTTEN_NODE), so forgetting a node twice is not an error.
 func (m *Machine) Forget(now clock.Instant, id string) error {
 	m.now = now
 	p := m.lookup(id)

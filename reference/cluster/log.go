@@ -125,13 +125,13 @@ func (m *Machine) note(kind NoteKind, p *Peer, epoch uint64, detail string) {
 	m.emit(n)
 }
 
-// titled returns a node as it is in log lines: its id, and its name for people.
+// titled returns a node as log lines show it: its id and its human-readable name.
 func titled(id bus.NodeID, name string) string { return id.String() + " (" + name + ")" }
 
 // title is titled for a known node.
 func (p *Peer) title() string { return titled(p.ID, p.name()) }
 
-// name is the node's name for people: cluster-announce-human-nodename, or else its address.
+// name is the node's human-readable name: cluster-announce-human-nodename, or else its address.
 func (p *Peer) name() string {
 	if p.Nodename != "" {
 		return p.Nodename

@@ -53,9 +53,9 @@ type Options struct {
 	ElectionDelay clock.Millis
 	// vote again for a replica of the same primary before two node timeouts have passed (Valkey 8.1)
 	VotesAnytime bool
-	// part of the nodes that a ping tells of, at least three; 0: a tenth (cluster-message-gossip-perc)
+	// share of the nodes in the gossip of a ping, at least three; 0: a tenth (cluster-message-gossip-perc)
 	GossipPercent int
-	Noting        Noting // which events are noted
+	Noting        Noting // which events are logged
 	CountsNodes   bool   // CLUSTER INFO has the numbers of failed nodes and of bytes (Valkey 9.1)
 	LostIsFailed  bool   // a node at whose address another one replies is in FAIL (Valkey 8.1)
 	// replicas know the importing and migrating slots of their primary, which a failover keeps (Valkey 8)

@@ -56,7 +56,7 @@ func (m *Machine) sendPing(l *link, t bus.Type) {
 	m.send(l, f)
 }
 
-// pongAudience selects the receivers of a pong that nobody requested.
+// pongAudience selects the receivers of an unsolicited pong.
 type pongAudience bool
 
 const (
@@ -64,7 +64,7 @@ const (
 	toRivals pongAudience = false // the other replicas of our primary, to tell them our offset
 )
 
-// broadcastPong sends a pong that nobody requested (clusterBroadcastPong).
+// broadcastPong sends an unsolicited pong (clusterBroadcastPong).
 func (m *Machine) broadcastPong(audience pongAudience) {
 	for _, p := range m.peers {
 		if !m.reachable(p) {

@@ -91,7 +91,7 @@ func (m *Machine) followOpenSlots(p *Peer, epoch uint64, claimed *slot.Set) {
 		case claimed.Has(e.slot) && e.peer != p && newer && p.sameShard(e.peer):
 			m.importFrom(e.slot, p)
 		case claimed.Has(e.slot) && e.peer != p && newer:
-			m.importing.remove(e.slot) // somebody gave the slot to a third shard
+			m.importing.remove(e.slot) // a third shard has got the slot
 		case !claimed.Has(e.slot) && e.peer == p && m.self.IsPrimary():
 			m.importing.remove(e.slot) // the source has given the slot to us
 			if m.owner[e.slot] != m.self {

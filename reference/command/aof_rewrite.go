@@ -127,14 +127,14 @@ func (e *Engine) RestartFile() {
 // mayRewrite reports whether a rewrite that is due can start.
 func (e *Engine) mayRewrite() bool {
 	return e.saver.run == nil && e.loading == nil && e.file.change == nil && e.file.failure == "" &&
-		(e.ending == nil || e.awaitsBase())
+		(e.shuttingDown == nil || e.awaitsBase())
 }
 
 // awaitsBase reports whether a shutdown by signal has to wait for the first base file, without which the append-only
 // file cannot be loaded. Clients of SHUTDOWN get an error instead.
 func (e *Engine) awaitsBase() bool {
-	return e.file.phase == fileBegins && e.file.rewrite.failures == 0 && e.ending != nil && !e.ending.how.Now &&
-		!e.ending.how.Force && len(e.ending.waiting) == 0
+	return e.file.phase == fileBegins && e.file.rewrite.failures == 0 && e.shuttingDown != nil && !e.shuttingDown.how.Now &&
+		!e.shuttingDown.how.Force && len(e.shuttingDown.waiting) == 0
 }
 
 // beginDueRewrite opens a new incremental file if a rewrite is due. Earlier commands go to the old one.

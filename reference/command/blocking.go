@@ -72,7 +72,7 @@ func (e *Engine) blockedDeadline() clock.Millis {
 func (e *Engine) expireBlocked() {
 	for _, s := range append([]*Session(nil), e.blocked...) {
 		if s.wait.recheckAt != 0 && s.wait.recheckAt <= e.Now.Mono {
-			e.lookAgain(s)
+			e.recheckKeys(s)
 		}
 		if s.wait.deadline <= e.Now.Mono {
 			s.wait.expired(s)
@@ -81,8 +81,8 @@ func (e *Engine) expireBlocked() {
 	}
 }
 
-// lookAgain checks the keys of a blocked session as if they had changed.
-func (e *Engine) lookAgain(s *Session) {
+// recheckKeys checks the keys of a blocked session as if they had changed.
+func (e *Engine) recheckKeys(s *Session) {
 	for _, key := range s.wait.keys.keys {
 		e.waits.ready = append(e.waits.ready, readyKey{s.database, string(key)})
 	}

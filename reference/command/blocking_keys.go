@@ -21,7 +21,7 @@ type keyWait struct {
 	args  [][]byte // a copy of the request
 	keys  [][]byte // the keys in args that it waits for
 	serve func(c *Call, key []byte)
-	kind  keyspace.Kind
+	typ   keyspace.Type
 	ends  bool                // a deleted key unblocks it too
 	again func() clock.Millis // when to check a key even if it has not changed (mono); nil: never
 }
@@ -40,18 +40,18 @@ type readyKey struct {
 	name     string
 }
 
-// WaitForKeys blocks the client until one of n arguments, from the i-th on, is the key of a value of this kind. serve
+// WaitForKeys blocks the client until one of n arguments, from the i-th on, is the key of a value of this type. serve
 // then replies to the original request. At the deadline (mono; 0: none) expired replies. Set wants in the returned
 // keyWait for further conditions.
 func (c *Call) WaitForKeys(
-	i, n int, kind keyspace.Kind, deadline clock.Millis, serve func(c *Call, key []byte), expired func(*Session),
+	i, n int, typ keyspace.Type, deadline clock.Millis, serve func(c *Call, key []byte), expired func(*Session),
 ) *keyWait {
 	args := copyWords(c.Args)
 	if c.Defects.Has(defect.WaitsForFirst) {
 		n = 1
 	}
-	w := &keyWait{cmd: c.Cmd, args: args, keys: args[i : i+n], serve: serve, kind: kind}
-	w.wants = func(_ []byte, v keyspace.Value) bool { return v.Kind == kind }
+	w := &keyWait{cmd: c.Cmd, args: args, keys: args[i : i+n], serve: serve, typ: typ}
+	w.wants = func(_ []byte, v keyspace.Value) bool { return v.Kind == typ }
 	c.Block(deadline, expired)
 	s := c.Session
 	s.wait.keys = w
@@ -194,7 +194,7 @@ func (e *Engine) serveWait(s *Session, key []byte) {
 // firstKey returns the key that serves a session when one of its keys is ready: the first one of its request that
 // exists, as if it had asked now. Before Redis 7.2, it was the key that was ready first.
 func (e *Engine) firstKey(w *keyWait, ready []byte) []byte {
-	if w.kind == keyspace.StreamKind || e.lacks("blocked requests restart") { // XREAD reads all keys
+	if w.typ == keyspace.StreamType || e.lacks("blocked requests restart") { // XREAD reads all keys
 		return ready
 	}
 	for _, key := range w.keys {
@@ -251,8 +251,8 @@ func (e *Engine) redirectWaits() {
 	}
 }
 
-// sendOthersAway implements the defect that unblocks clients of other slots too.
-func (e *Engine) sendOthersAway(gone *slot.Set) {
+// redirectOtherSlots implements the defect that unblocks clients of other slots too.
+func (e *Engine) redirectOtherSlots(gone *slot.Set) {
 	if !e.Defects.Has(defect.AllWaitersGo) {
 		return
 	}

@@ -71,7 +71,7 @@ func TestWaitsAreRedirected(t *testing.T) {
 		s := b.client()
 		key := "{" + tt.tag + "}"
 		c := b.newCall(s, table.command([]byte("blpop")), words("BLPOP", key, "0")) // received before the slot was lost
-		c.WaitForKeys(1, 1, keyspace.ListKind, 0, nil, replyNullArray)
+		c.WaitForKeys(1, 1, keyspace.ListType, 0, nil, replyNullArray)
 		if b.Deadline() > b.Now.Mono+waitCheckPeriod {
 			t.Errorf("%s: no look at the slots is due", tt.tag)
 		}

@@ -13,8 +13,8 @@ import (
 type sessionFilter struct {
 	id          uint64 // 0: any
 	addr, laddr []byte // nil: any
-	kind        sessionKind
-	anyKind     bool
+	typ         clientType
+	anyType     bool
 	user        *acl.User // nil: any
 	skipMe      bool
 	born        clock.Millis // mono; latest time of connection; 0: any
@@ -38,11 +38,11 @@ func (f *sessionFilter) parse(c *Call) bool {
 			}
 			f.id = uint64(n)
 		case is(word, "TYPE"):
-			kind, ok := c.sessionKindArg(i + 1)
+			typ, ok := c.clientTypeArg(i + 1)
 			if !ok {
 				return false
 			}
-			f.kind, f.anyKind = kind, false
+			f.typ, f.anyType = typ, false
 		case is(word, "MAXAGE") && !c.lacks("CLIENT KILL MAXAGE"):
 			n, ok := c.intArgOr(i+1, "ERR maxage is not an integer or out of range")
 			if ok && n <= 0 {
@@ -77,19 +77,19 @@ func (f *sessionFilter) parse(c *Call) bool {
 func (f *sessionFilter) admits(s, me *Session) bool {
 	return (f.id == 0 || s.ID == f.id) && (f.addr == nil || s.Addr == string(f.addr)) &&
 		(f.laddr == nil || s.Laddr == string(f.laddr)) &&
-		(f.anyKind || s.kind() == f.kind) && (f.user == nil || s.user == f.user) && !(f.skipMe && s == me) &&
+		(f.anyType || s.typ() == f.typ) && (f.user == nil || s.user == f.user) && !(f.skipMe && s == me) &&
 		(f.born == 0 || s.Since.Mono <= f.born)
 }
 
 // admitsPrimary reports whether the link to our primary matches. It has no session.
 func (f *sessionFilter) admitsPrimary(addr string) bool {
 	return f.id == 0 && f.born == 0 && f.laddr == nil && f.user == nil && (f.addr == nil || addr == string(f.addr)) &&
-		(f.anyKind || f.kind == primarySession)
+		(f.anyType || f.typ == primarySession)
 }
 
 func clientKill(c *Call) {
 	byAddr := len(c.Args) == 3
-	f := sessionFilter{anyKind: true, skipMe: !byAddr}
+	f := sessionFilter{anyType: true, skipMe: !byAddr}
 	if byAddr {
 		f.addr = c.Args[2]
 	} else if !f.parse(c) {

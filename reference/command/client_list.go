@@ -21,12 +21,12 @@ func clientList(c *Call) {
 			text = c.describe(text, s)
 		}
 	case len(c.Args) == 4 && is(c.Args[2], "TYPE"):
-		kind, ok := c.sessionKindArg(3)
+		typ, ok := c.clientTypeArg(3)
 		if !ok {
 			return
 		}
 		for _, s := range c.allSessions() {
-			if s.kind() == kind {
+			if s.typ() == typ {
 				text = c.describe(text, s)
 			}
 		}
@@ -55,18 +55,18 @@ func (e *Engine) allSessions() []*Session {
 // bySessionID compares by id.
 func bySessionID(a, b *Session) int { return cmp.Compare(a.ID, b.ID) }
 
-// sessionKind is the type of a client in CLIENT LIST and CLIENT KILL.
-type sessionKind uint8
+// clientType is the type of a client in CLIENT LIST and CLIENT KILL.
+type clientType uint8
 
 const (
-	normalSession sessionKind = iota
+	normalSession clientType = iota
 	replicaSession
 	pubsubSession
 	primarySession
 )
 
-// kind returns the client type of a session.
-func (s *Session) kind() sessionKind {
+// typ returns the client type of a session.
+func (s *Session) typ() clientType {
 	switch {
 	case s.Replica != nil:
 		return replicaSession
@@ -76,8 +76,8 @@ func (s *Session) kind() sessionKind {
 	return normalSession
 }
 
-// sessionKindArg parses a client type, or replies with an error.
-func (c *Call) sessionKindArg(i int) (sessionKind, bool) {
+// clientTypeArg parses a client type, or replies with an error.
+func (c *Call) clientTypeArg(i int) (clientType, bool) {
 	word := c.Args[i]
 	switch {
 	case is(word, "NORMAL"):

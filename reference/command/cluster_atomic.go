@@ -91,16 +91,16 @@ func (e *Engine) moveOf(s slot.Slot) *slotMove {
 // applyEvent applies an event to a migration and carries out the actions.
 func (e *Engine) applyEvent(m *slotMove, event migration.Event) {
 	before := m.copyChannel()
-	say, do, err := m.Happened(e.Now.Wall, event)
+	sendCommand, do, err := m.Happened(e.Now.Wall, event)
 	if err != nil {
 		e.failMove(m, "Unexpected state machine transition: "+err.Error())
 		return
 	}
 	switch {
 	case event == migration.Copied:
-		e.say(before, say)
-	case say != "":
-		e.say(m.main, say)
+		e.sendCommand(before, sendCommand)
+	case sendCommand != "":
+		e.sendCommand(m.main, sendCommand)
 	}
 	switch do {
 	case migration.Copy:
@@ -117,8 +117,8 @@ func (e *Engine) applyEvent(m *slotMove, event migration.Event) {
 	}
 }
 
-// say sends a command to the other node.
-func (e *Engine) say(to *Session, words ...string) {
+// sendCommand sends a command to the other node.
+func (e *Engine) sendCommand(to *Session, words ...string) {
 	to.Reply.Buf = resp.AppendCommandStrings(to.Reply.Buf, append([]string{"CLUSTER", "SYNCSLOTS"}, words...)...)
 	e.sends(to)
 }

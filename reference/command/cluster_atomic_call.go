@@ -67,7 +67,7 @@ func (e *Engine) Answered(s *Session, data []byte) (used int) {
 			e.applyKept(m)
 			return len(data)
 		default:
-			n = e.commanded(s, l, data[used:])
+			n = e.handleCommand(s, l, data[used:])
 		}
 		if n == 0 {
 			break
@@ -97,8 +97,8 @@ func (e *Engine) answered(s *Session, l *nodeLink, data []byte) (used int) {
 	return used
 }
 
-// commanded processes one command.
-func (e *Engine) commanded(s *Session, l *nodeLink, data []byte) (used int) {
+// handleCommand processes one command.
+func (e *Engine) handleCommand(s *Session, l *nodeLink, data []byte) (used int) {
 	m := s.move
 	args, used, err := l.parser.Next(data)
 	switch {
@@ -175,6 +175,6 @@ func (e *Engine) sendKeepalive(m *slotMove) {
 	case m.Side == migration.Puller:
 		e.acknowledge(m)
 	case m.Side != migration.Giver:
-		e.say(m.main, "ACK")
+		e.sendCommand(m.main, "ACK")
 	}
 }

@@ -15,7 +15,7 @@ const dropKeys = 500
 
 // GiveUpSlots hides the keys of slots that another node owns now, and deletes them in steps.
 func (e *Engine) GiveUpSlots(slots *slot.Set) {
-	stay := e.keepsGiven(slots)
+	stay := e.keepsMovedKeys(slots)
 	e.followOwners() // a migration of these slots is complete
 	if stay {
 		return

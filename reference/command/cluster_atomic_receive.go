@@ -28,7 +28,7 @@ func (e *Engine) receiveMove(s *Session, args [][]byte) Status {
 	word, ok := wordOfMove(args)
 	switch {
 	case m.Side.Gives():
-		e.heardTarget(m, args)
+		e.receiveAck(m, args)
 		return statusOf(s)
 	case ok:
 		e.applyEvent(m, migration.Event(word))

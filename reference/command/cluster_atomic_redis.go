@@ -218,7 +218,7 @@ func (e *Engine) applyKept(m *slotMove) {
 	}
 	done := 0
 	for done < applyBytes && !m.State.Over() {
-		n := e.commanded(m.main, m.links[m.main], m.kept[done:])
+		n := e.handleCommand(m.main, m.links[m.main], m.kept[done:])
 		if n == 0 {
 			break
 		}
@@ -238,7 +238,7 @@ func (e *Engine) applyKept(m *slotMove) {
 // acknowledge reports our offset in the changes.
 func (e *Engine) acknowledge(m *slotMove) {
 	if m.State == "wait-stream-eof" {
-		e.say(m.main, "ACK", string(m.State), strconv.FormatInt(m.sent, 10))
+		e.sendCommand(m.main, "ACK", string(m.State), strconv.FormatInt(m.sent, 10))
 	}
 }
 
@@ -386,9 +386,9 @@ func (c *Call) giveSlots(m *cluster.Machine) {
 	c.Reply.Simple("RDBCHANNELSYNCSLOTS")
 }
 
-// heardTarget handles ACK state offset. Writes are paused as soon as the target has little left to apply or, if writes
+// receiveAck handles ACK state offset. Writes are paused as soon as the target has little left to apply or, if writes
 // are too fast for that, after nearTimeout.
-func (e *Engine) heardTarget(m *slotMove, args [][]byte) {
+func (e *Engine) receiveAck(m *slotMove, args [][]byte) {
 	if len(args) != 5 || m.State != "send-stream" {
 		return
 	}
@@ -402,8 +402,8 @@ func (e *Engine) heardTarget(m *slotMove, args [][]byte) {
 	}
 }
 
-// giveLibraries sends the function libraries, which all nodes of a cluster should have.
-func (e *Engine) giveLibraries(to *Session) {
+// sendLibraries sends the function libraries, which all nodes of a cluster should have.
+func (e *Engine) sendLibraries(to *Session) {
 	if sources := e.libraries.sources(); len(sources) > 0 {
 		to.Reply.Buf = resp.AppendCommand(to.Reply.Buf, []byte("FUNCTION"), wordRestore,
 			rdb.AppendLibraries(nil, sources), []byte("REPLACE"))

@@ -36,7 +36,7 @@ func (e *Engine) beginCopy(m *slotMove) {
 	}
 	m.copying.snapshot = e.databases[0].keys.SnapshotOf(&m.Slots, &m.copying.writer)
 	if m.Side == migration.Giver {
-		e.giveLibraries(m.second)
+		e.sendLibraries(m.second)
 	}
 	e.followLeaving()
 }
@@ -214,9 +214,9 @@ func (w *commandWriter) Key(key []byte, v keyspace.Value) {
 }
 
 // adds are the commands that add elements.
-var adds = map[keyspace.Kind][]byte{
-	keyspace.ListKind: []byte("RPUSH"), keyspace.SetKind: []byte("SADD"),
-	keyspace.HashKind: []byte("HSET"), keyspace.ZSetKind: []byte("ZADD"),
+var adds = map[keyspace.Type][]byte{
+	keyspace.ListType: []byte("RPUSH"), keyspace.SetType: []byte("SADD"),
+	keyspace.HashType: []byte("HSET"), keyspace.ZSetType: []byte("ZADD"),
 }
 
 // partElements is the number of elements per command for a large collection.
@@ -228,9 +228,9 @@ func (w *commandWriter) Part(r *keyspace.Reading, enough func() bool) (complete 
 		w.words = append(w.words[:0], adds[r.Kind], r.Key)
 		for n := 0; n < partElements && r.Done < r.Len; n++ {
 			switch element := r.Next(); r.Kind {
-			case keyspace.HashKind:
+			case keyspace.HashType:
 				w.words = append(w.words, element.Text, element.Value)
-			case keyspace.ZSetKind:
+			case keyspace.ZSetType:
 				w.words = append(w.words, strconv.AppendFloat(nil, element.Score, 'g', -1, 64), element.Text)
 			default:
 				w.words = append(w.words, element.Text)

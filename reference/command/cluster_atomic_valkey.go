@@ -281,7 +281,7 @@ func syncSlots(c *Call, m *cluster.Machine) {
 	word := strings.ToUpper(string(c.Args[2]))
 	switch {
 	case word == "ESTABLISH":
-		c.beEstablished(m)
+		c.acceptEstablish(m)
 	case word == "FINISH" && c.Session.Primary:
 		c.finishWatched(m)
 	case word == "CONF" && c.Session.Primary && len(c.Args) == 5 && is(c.Args[3], "ASM-TASK"):
@@ -294,8 +294,8 @@ func syncSlots(c *Call, m *cluster.Machine) {
 	}
 }
 
-// beEstablished starts to receive slots, or to follow our primary's migration.
-func (c *Call) beEstablished(m *cluster.Machine) {
+// acceptEstablish starts to receive slots, or to follow our primary's migration.
+func (c *Call) acceptEstablish(m *cluster.Machine) {
 	watches, table := c.Session.Primary, m
 	move := &slotMove{Move: migration.Move{Side: migration.Receiver, Target: m.Myself().ID.String()}}
 	if watches {

@@ -10,7 +10,7 @@ import (
 
 // Migrations to our primary, or to us before a restart. The keys stay hidden until we learn the result.
 
-// describeImports writes to a snapshot which of its keys still belong to another node.
+// describeImports writes the slots that are being imported to a snapshot.
 func (e *Engine) describeImports(w *rdb.Writer) {
 	for _, m := range e.activeMoves() {
 		if !m.Side.Gives() {

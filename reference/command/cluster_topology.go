@@ -23,10 +23,10 @@ const protocols = newestProtocol - oldestProtocol + 1
 
 // cachedReply is a reply with its key.
 type cachedReply struct {
-	made  bool
-	from  topologyKey
-	bytes []byte
-	holes []hole
+	made         bool
+	from         topologyKey
+	bytes        []byte
+	placeholders []placeholder
 }
 
 // topologyKey is everything that SLOTS and SHARDS depend on, except for the holes.
@@ -37,8 +37,8 @@ type topologyKey struct {
 	synced     bool // our own offset is not 0: until then SLOTS omits us as a replica
 }
 
-// hole is a position in SHARDS for fields that change often: a node's replication offset and health.
-type hole struct {
+// placeholder is a position in SHARDS for fields that change often: a node's replication offset and health.
+type placeholder struct {
 	at   int
 	peer *cluster.Peer
 }
@@ -193,9 +193,9 @@ func shards(c *Call, m *cluster.Machine) {
 		proto = oldestProtocol
 	}
 	r := c.reply(&c.topology.shards, proto, func(w *resp.Writer, r *cachedReply) { c.writeShards(w, r, m) })
-	c.Reply.Reserve(len(r.bytes) + len(r.holes)*maxHealthBytes)
+	c.Reply.Reserve(len(r.bytes) + len(r.placeholders)*maxHealthBytes)
 	b, from := c.Reply.Buf, 0
-	for _, h := range r.holes {
+	for _, h := range r.placeholders {
 		b = append(b, r.bytes[from:h.at]...)
 		b = c.appendHealth(b, h.peer)
 		from = h.at
@@ -250,7 +250,7 @@ func (e *Engine) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine)
 		w.Array(len(members[id]))
 		for _, p := range members[id] {
 			e.writeShardsNode(w, p)
-			r.holes = append(r.holes, hole{len(w.Buf), p})
+			r.placeholders = append(r.placeholders, placeholder{len(w.Buf), p})
 		}
 		if hasID {
 			w.BulkString("id")

@@ -326,7 +326,7 @@ func commandGetkeys(c *Call) {
 		c.Error("ERR Invalid arguments specified for command")
 		return
 	}
-	found = c.distortKeysTold(cmd, request, found)
+	found = c.distortGetKeys(cmd, request, found)
 	if cmd.Name == "migrate" && c.Defects.Has(defect.MigrateKeysUntold) {
 		found = request[3:4]
 	}

@@ -58,14 +58,14 @@ func hello(c *Call) {
 		s.Reply.Proto = int(version)
 		c.Reply.Proto = int(version)
 	}
-	c.introduce()
+	c.replyHello()
 	if c.Defects.Has(defect.RESP3InName) {
 		s.Reply.Proto, c.Reply.Proto = oldestProtocol, oldestProtocol
 	}
 }
 
-// introduce writes the reply to HELLO.
-func (c *Call) introduce() {
+// replyHello writes the reply to HELLO.
+func (c *Call) replyHello() {
 	w := c.Reply
 	w.Map(7)
 	server, version := "redis", c.version()

@@ -61,9 +61,9 @@ func (d *digest) mix(data []byte) {
 }
 
 // The numbers of types in a digest.
-var digestTypes = map[keyspace.Kind]byte{
-	keyspace.String: 0, keyspace.ListKind: 1, keyspace.SetKind: 2, keyspace.ZSetKind: 3, keyspace.HashKind: 4,
-	keyspace.VectorSetKind: 5, keyspace.StreamKind: 6, keyspace.ArrayKind: 7,
+var digestTypes = map[keyspace.Type]byte{
+	keyspace.String: 0, keyspace.ListType: 1, keyspace.SetType: 2, keyspace.ZSetType: 3, keyspace.HashType: 4,
+	keyspace.VectorSetType: 5, keyspace.StreamType: 6, keyspace.ArrayType: 7,
 }
 
 // digestForm has the differences between releases.

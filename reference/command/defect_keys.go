@@ -10,8 +10,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
-// oldEnd returns the expiry of a key that is about to be replaced, for the defect that keeps it.
-func (c *Call) oldEnd(key []byte) clock.Millis {
+// oldExpiry returns the expiry of a key that is about to be replaced, for the defect that keeps it.
+func (c *Call) oldExpiry(key []byte) clock.Millis {
 	if !c.Defects.Has(defect.ReplacedKeepTTL) {
 		return 0
 	}
@@ -63,9 +63,9 @@ func (c *Call) scanByNumber(o *scanOptions, cursor uint64) (next uint64, found [
 	return next, found
 }
 
-// distortKeysTold changes the keys that COMMAND GETKEYS has found in a request.
-func (e *Engine) distortKeysTold(cmd *Command, request, found [][]byte) [][]byte {
-	after := func(word string) [][]byte { // the first one, wherever it stands
+// distortGetKeys changes the keys that COMMAND GETKEYS has found in a request.
+func (e *Engine) distortGetKeys(cmd *Command, request, found [][]byte) [][]byte {
+	after := func(word string) [][]byte { // its first occurrence, at any position
 		return request[1+slices.IndexFunc(request, func(arg []byte) bool { return is(arg, word) }):]
 	}
 	switch has := e.Defects.Has; {

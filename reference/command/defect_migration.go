@@ -8,8 +8,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
-// keepsGiven reports whether the keys of slots that an atomic migration has taken away stay here.
-func (e *Engine) keepsGiven(slots *slot.Set) bool {
+// keepsMovedKeys reports whether the keys of slots that an atomic migration has taken away stay here.
+func (e *Engine) keepsMovedKeys(slots *slot.Set) bool {
 	if e.Defects.Has(defect.AtomicKeepsSource) {
 		for s := range slots.All() {
 			return e.moveOf(s) != nil

@@ -2,8 +2,8 @@ package command
 
 import "github.com/clusterspec/clusterspec/reference/defect"
 
-// holdsOn reports whether a replica executes a write that was paused while it was a primary, and resets that.
-func (e *Engine) holdsOn(s *Session) bool {
+// takeHeldWrite reports whether a replica executes a write that was paused while it was a primary, and resets that.
+func (e *Engine) takeHeldWrite(s *Session) bool {
 	held := s.held
 	s.held = false
 	return held
@@ -15,5 +15,5 @@ func (e *Engine) dropsWrite(args [][]byte) bool {
 		return false
 	}
 	cmd, _ := e.names.lookup(args)
-	return cmd != nil && cmd.Flags.Has(Write) && e.goodReplicas() < e.safety.replicas
+	return cmd != nil && cmd.Flags.Has(Write) && e.goodReplicas() < e.minReplicas.replicas
 }

@@ -234,8 +234,8 @@ func (t *commandTable) forRelease(d *dialect) *commandTable {
 	return next
 }
 
-// introduceAs adds the name and version of the server to INFO.
-func (e *Engine) introduceAs(t *infoText) {
+// describeRelease adds the name and version of the server to INFO.
+func (e *Engine) describeRelease(t *infoText) {
 	t.add("redis_version", "%s", e.version())
 	switch d := e.dialect; {
 	case d == nil:
@@ -256,8 +256,8 @@ func (e *Engine) introduceAs(t *infoText) {
 	}
 }
 
-// introduceToScripts sets what scripts see of the release.
-func (e *Engine) introduceToScripts() {
+// setScriptRelease sets what scripts see of the release.
+func (e *Engine) setScriptRelease() {
 	e.scripts.fresh.RedisVersion = e.version()
 	switch d := e.dialect; {
 	case d == nil:

@@ -116,7 +116,7 @@ func endsInError(replies []byte) bool {
 // Apply runs a command from our primary. It has no reply and is not propagated, because the node relays the stream
 // unchanged.
 func (e *Engine) Apply(args [][]byte) {
-	if e.safety.replicas > 0 && e.dropsWrite(args) {
+	if e.minReplicas.replicas > 0 && e.dropsWrite(args) {
 		return
 	}
 	if reply := e.executeTrusted(args); isError(reply) {
@@ -241,11 +241,11 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 			return e.reject(s, cmd, text)
 		}
 	}
-	if e.safety.replicas > 0 && flags.Has(Write) && !s.Primary && e.lacksReplicas() {
+	if e.minReplicas.replicas > 0 && flags.Has(Write) && !s.Primary && e.lacksReplicas() {
 		return e.reject(s, cmd, errFewReplicas)
 	}
 	if flags.Has(Write) && e.refusesWrites() && !s.Primary && !e.Defects.Has(defect.ReplicaFlushes) &&
-		!e.holdsOn(s) {
+		!e.takeHeldWrite(s) {
 		return e.reject(s, cmd, errReadOnlyReplica)
 	}
 	if s.subscribed() && s.Reply.Proto != 3 && !flags.Has(InSubscription) &&

@@ -109,16 +109,16 @@ type Engine struct {
 
 	vectorSets uint64 // number of vector sets created
 
-	eviction eviction
-	safety   safety
+	eviction    eviction
+	minReplicas minReplicas
 
-	saver   saver
-	file    appendOnly
-	loading *loading // nil unless a file is being loaded
-	loaded  loaded
-	ending  *ending // nil unless the node is shutting down
+	saver        saver
+	file         appendOnly
+	loading      *loading // nil unless a file is being loaded
+	loaded       loaded
+	shuttingDown *pendingShutdown // nil unless the node is shutting down
 
-	failover handover
+	failover pendingFailover
 
 	injections []*Injection
 
@@ -248,7 +248,7 @@ func (e *Engine) Start() {
 	e.startUsers()
 	e.startSaver()
 	e.scripts.start()
-	e.introduceToScripts()
+	e.setScriptRelease()
 	e.configure("")
 	e.Config.Subscribe(e.configure)
 	e.Config.Subscribe(e.switchFile)
@@ -331,8 +331,8 @@ func (e *Engine) Close(s *Session) {
 	if s.move != nil {
 		e.lostMove(s)
 	}
-	if e.ending != nil {
-		remove(&e.ending.waiting, s)
+	if e.shuttingDown != nil {
+		remove(&e.shuttingDown.waiting, s)
 	}
 	remove(&e.blocked, s)
 	remove(&e.parked, s)

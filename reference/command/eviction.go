@@ -23,8 +23,8 @@ type eviction struct {
 	exhausted  bool         // nothing could be evicted when the running request started
 }
 
-// besidesPeriod is the time between two counts of the memory of connections.
-const besidesPeriod = clock.Millis(100)
+// clientMemoryPeriod is the time between two counts of the memory of connections.
+const clientMemoryPeriod = clock.Millis(100)
 
 // limitMemory applies the options of eviction. name is the one that changed.
 func (e *Engine) limitMemory(name string) {

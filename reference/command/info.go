@@ -86,7 +86,7 @@ const secondsPerDay = 24 * 60 * 60
 
 func (e *Engine) infoServer(t *infoText) {
 	p := &e.Process
-	e.introduceAs(t)
+	e.describeRelease(t)
 	if p.OS != "" {
 		t.add("os", "%s", p.OS)
 		t.add("arch_bits", "%d", p.ArchBits)
@@ -104,8 +104,8 @@ func (e *Engine) infoServer(t *infoText) {
 	t.add("process_supervised", "%s", e.Config.String("supervised"))
 	t.add("tcp_port", "%d", cmp.Or(e.Config.Int("port"), e.Config.Int("tls-port")))
 	t.add("server_time_usec", "%d", e.Now.Wall*1000)
-	if e.ending != nil {
-		t.add("shutdown_in_milliseconds", "%d", max(e.ending.until-e.Now.Mono, 0))
+	if e.shuttingDown != nil {
+		t.add("shutdown_in_milliseconds", "%d", max(e.shuttingDown.until-e.Now.Mono, 0))
 	}
 	t.add("uptime_in_seconds", "%d", uptime)
 	t.add("uptime_in_days", "%d", uptime/secondsPerDay)
@@ -304,7 +304,7 @@ func (e *Engine) infoReplication(t *infoText) {
 		t.add("role", "master")
 	}
 	t.add("connected_slaves", "%d", len(e.replicas))
-	if e.safety.replicas > 0 {
+	if e.minReplicas.replicas > 0 {
 		t.add("min_slaves_good_slaves", "%d", e.goodReplicas())
 	}
 	for i, s := range e.replicas {

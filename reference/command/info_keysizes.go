@@ -40,19 +40,19 @@ func (h *sizeHistogram) String() string {
 	return string(text)
 }
 
-// sizedKinds are the types in INFO KEYSIZES, in its order.
-var sizedKinds = []struct {
-	kind   keyspace.Kind
+// sizedTypes are the types in INFO KEYSIZES, in its order.
+var sizedTypes = []struct {
+	typ    keyspace.Type
 	plural string
-}{{keyspace.String, "strings"}, {keyspace.ListKind, "lists"}, {keyspace.SetKind, "sets"}, {keyspace.ZSetKind, "zsets"},
-	{keyspace.HashKind, "hashes"}}
+}{{keyspace.String, "strings"}, {keyspace.ListType, "lists"}, {keyspace.SetType, "sets"}, {keyspace.ZSetType, "zsets"},
+	{keyspace.HashType, "hashes"}}
 
 func (e *Engine) infoKeysizes(t *infoText) {
 	memory := e.Config.Bool("key-memory-histograms")
 	for number := range e.each {
-		items, sizes := map[keyspace.Kind]*sizeHistogram{}, map[keyspace.Kind]*sizeHistogram{}
-		for _, k := range sizedKinds {
-			items[k.kind], sizes[k.kind] = new(sizeHistogram), new(sizeHistogram)
+		items, sizes := map[keyspace.Type]*sizeHistogram{}, map[keyspace.Type]*sizeHistogram{}
+		for _, k := range sizedTypes {
+			items[k.typ], sizes[k.typ] = new(sizeHistogram), new(sizeHistogram)
 		}
 		e.DB.Each(func(at slot.Slot, key []byte, v keyspace.Value) bool {
 			h := items[v.Kind]
@@ -68,17 +68,17 @@ func (e *Engine) infoKeysizes(t *infoText) {
 			}
 			return true
 		})
-		for _, k := range sizedKinds {
+		for _, k := range sizedTypes {
 			unit := "items"
-			if k.kind == keyspace.String {
+			if k.typ == keyspace.String {
 				unit = "sizes"
 			}
-			if text := items[k.kind].String(); text != "" {
+			if text := items[k.typ].String(); text != "" {
 				t.add(fmt.Sprintf("db%d_distrib_%s_%s", number, k.plural, unit), "%s", text)
 			}
 		}
-		for _, k := range sizedKinds {
-			if text := sizes[k.kind].String(); text != "" {
+		for _, k := range sizedTypes {
+			if text := sizes[k.typ].String(); text != "" {
 				t.add(fmt.Sprintf("db%d_distrib_%s_sizes", number, k.plural), "%s", text)
 			}
 		}

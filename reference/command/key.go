@@ -184,7 +184,7 @@ func copyKey(c *Call) {
 		return
 	}
 	v, _ := c.LookupWrite(from)
-	if v.Kind == keyspace.VectorSetKind {
+	if v.Kind == keyspace.VectorSetType {
 		c.Error("ERR not supported for this module key") // vector sets are a module type in Redis
 		return
 	}

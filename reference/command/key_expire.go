@@ -159,10 +159,10 @@ func expireKey(c *Call, unit expiryUnit) {
 		return // propagate the request unchanged
 	}
 	if c.Defects.Has(defect.FileExpiryRelative) && c.file.recording {
-		c.outgoing.keeps = keeps{fromReplicas: true}
+		c.outgoing.excluded = excludedTargets{fromReplicas: true}
 		c.Rewrite(c.Args...)
-		c.outgoing.keeps = keeps{fromFile: true}
-		defer func() { c.outgoing.keeps = keeps{} }()
+		c.outgoing.excluded = excludedTargets{fromFile: true}
+		defer func() { c.outgoing.excluded = excludedTargets{} }()
 	}
 	rewritten := append([][]byte{wordPExpireAt, key, strconv.AppendInt(nil, n, 10)}, c.Args[3:]...)
 	c.Rewrite(rewritten...)

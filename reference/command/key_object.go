@@ -48,7 +48,7 @@ func (c *Call) Modified(key []byte, o keyspace.Object) {
 	if c.notifications.events != 0 {
 		c.noteChange(key)
 	}
-	if o.Len() == 0 && o.Kind() != keyspace.StreamKind {
+	if o.Len() == 0 && o.Type() != keyspace.StreamType {
 		c.Delete(key)
 		return
 	}

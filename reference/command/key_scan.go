@@ -65,7 +65,7 @@ const scanCount = 10
 type scanOptions struct {
 	count   int64
 	pattern []byte // nil: any
-	kind    []byte // nil: any; only for SCAN
+	typ     []byte // nil: any; only for SCAN
 	slots   bool   // SLOT is allowed
 	slot    slot.Slot
 	inSlot  bool // SLOT was given
@@ -93,11 +93,11 @@ func (o *scanOptions) parse(c *Call, i int, ofKeys bool) bool {
 			o.pattern = c.Args[i+1]
 		case ofKeys && is(word, "TYPE") && more && c.differs("unknown SCAN types") && !slices.ContainsFunc(
 			[]string{"string", "list", "set", "zset", "hash", "stream"},
-			func(kind string) bool { return is(c.Args[i+1], kind) }):
+			func(typ string) bool { return is(c.Args[i+1], typ) }):
 			c.Error(fmt.Sprintf("ERR unknown type name '%s'", cString(c.Args[i+1], math.MaxInt)))
 			return false
 		case ofKeys && is(word, "TYPE") && more:
-			o.kind = c.Args[i+1]
+			o.typ = c.Args[i+1]
 		case is(word, "NOVALUES") && !ofKeys && !c.lacks("HSCAN NOVALUES"):
 			if c.Cmd.Name != "hscan" {
 				c.Error("ERR NOVALUES option can only be used in HSCAN")
@@ -131,7 +131,7 @@ func (o *scanOptions) matches(name []byte) bool {
 
 // admits reports whether a key matches the pattern and the type.
 func (o *scanOptions) admits(key []byte, v keyspace.Value) bool {
-	return o.matches(key) && (o.kind == nil || is(o.kind, v.Kind.String()))
+	return o.matches(key) && (o.typ == nil || is(o.typ, v.Kind.String()))
 }
 
 // visits returns the number of keys or elements to look at per call.
@@ -151,7 +151,7 @@ func scan(c *Call) {
 		return
 	}
 	if c.Defects.Has(defect.ScanTypeIgnored) {
-		o.kind = nil
+		o.typ = nil
 	}
 	next, found := c.scanKeys(&o, cursor, slot.Count-1)
 	if c.Defects.Has(defect.ScanEndsAtEmptied) && cursor != 0 && cursor < keyspace.CursorOf(slot.Count) &&

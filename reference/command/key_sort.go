@@ -98,12 +98,12 @@ func (q *sortQuery) option(c *Call, i int, mayStore bool) int {
 	case is(word, "BY") && left > 1:
 		pattern := c.Args[i+1]
 		q.by, q.unsorted = pattern, !isPattern(pattern)
-		if !q.unsorted && !c.Defects.Has(defect.SortReadsAnywhere) && !c.mayLookAnywhere("BY", pattern) {
+		if !q.unsorted && !c.Defects.Has(defect.SortReadsAnywhere) && !c.mayReadPattern("BY", pattern) {
 			return 0
 		}
 		return 2
 	case is(word, "GET") && left > 1:
-		if !c.Defects.Has(defect.SortGetsAnywhere) && !c.mayLookAnywhere("GET", c.Args[i+1]) {
+		if !c.Defects.Has(defect.SortGetsAnywhere) && !c.mayReadPattern("GET", c.Args[i+1]) {
 			return 0
 		}
 		q.get = append(q.get, c.Args[i+1])

@@ -40,7 +40,7 @@ func (c *Call) byPattern(pattern, element []byte) []byte {
 		return nil
 	case field == nil && v.Kind == keyspace.String:
 		return append([]byte{}, v.Str...)
-	case field != nil && v.Kind == keyspace.HashKind:
+	case field != nil && v.Kind == keyspace.HashType:
 		if value, ok := v.Object.(*keyspace.Hash).Get(field); ok {
 			return append([]byte{}, value...)
 		}
@@ -90,8 +90,8 @@ func (q *sortQuery) results(c *Call, elements [][]byte) [][]byte {
 	return found
 }
 
-// mayLookAnywhere reports whether BY or GET may read the keys of a pattern, or replies with an error.
-func (c *Call) mayLookAnywhere(option string, pattern []byte) bool {
+// mayReadPattern reports whether BY or GET may read the keys of a pattern, or replies with an error.
+func (c *Call) mayReadPattern(option string, pattern []byte) bool {
 	if string(pattern) == "#" && option == "GET" && c.differs("SORT GET #") {
 		return true // the element itself
 	}

@@ -77,8 +77,9 @@ func (e *Engine) measure(c *Call, n *counters) {
 		e.addSpike(c.Cmd, c.took)
 	}
 	if c.status == Blocked {
-		works := !c.Cmd.Flags.Has(Blocking) && c.Cmd.Name != "wait" // MIGRATE does while it is blocked
-		c.Session.wait.measured = &measuredWait{c.Cmd, c.slowlogEntry(), c.took, works, e.lap}
+		// MIGRATE keeps working while it is blocked, so that time counts as the command's.
+		busy := !c.Cmd.Flags.Has(Blocking) && c.Cmd.Name != "wait"
+		c.Session.wait.measured = &measuredWait{c.Cmd, c.slowlogEntry(), c.took, busy, e.lap}
 		return
 	}
 	n.add(c.took, e.measuring.histograms)
@@ -97,14 +98,14 @@ type measuredWait struct {
 	cmd   *Command
 	entry slowlogEntry
 	took  clock.Micros // until it was blocked
-	works bool         // and does not wait for others
-	since clock.Micros // on Stopwatch, when it works
+	busy  bool         // it is working, not waiting for other clients
+	since clock.Micros // on Stopwatch; only if busy
 }
 
 // measureServing counts the time from now on, when a blocked command gets what it has waited for.
 func (e *Engine) measureServing(w *measuredWait) {
 	if w != nil && e.Stopwatch != nil {
-		w.works, w.since = true, e.Stopwatch()
+		w.busy, w.since = true, e.Stopwatch()
 	}
 }
 
@@ -114,7 +115,7 @@ func (e *Engine) measureWait(w *measuredWait) (took clock.Micros) {
 	if w == nil || e.Stopwatch == nil {
 		return 0
 	}
-	if took = w.took; w.works {
+	if took = w.took; w.busy {
 		took += e.Stopwatch() - w.since
 	}
 	e.stats.of(w.cmd).add(took, e.measuring.histograms)

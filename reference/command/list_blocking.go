@@ -114,7 +114,7 @@ func (c *Call) waitForList(i, n int, deadline clock.Millis, serve func(c *Call, 
 		c.Reply.NullArray()
 		return
 	}
-	c.WaitForKeys(i, n, keyspace.ListKind, deadline, serve, replyNullArray)
+	c.WaitForKeys(i, n, keyspace.ListType, deadline, serve, replyNullArray)
 }
 
 // popPair pops an element of an existing list, and replies with key and element.
@@ -204,6 +204,6 @@ func moveOrWait(c *Call, deadline clock.Millis, from, to end, plain func(*Call) 
 	case c.inTransaction:
 		c.Reply.Null()
 	default:
-		c.WaitForKeys(1, 1, keyspace.ListKind, deadline, serve, replyNullArray)
+		c.WaitForKeys(1, 1, keyspace.ListType, deadline, serve, replyNullArray)
 	}
 }

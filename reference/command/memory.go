@@ -84,7 +84,7 @@ func (e *Engine) memory() *memory {
 		}
 	}
 	e.notePeak(m.used())
-	e.eviction.besides, e.eviction.besidesDue = m.used()-m.dataset-m.replicas, e.Now.Mono+besidesPeriod
+	e.eviction.besides, e.eviction.besidesDue = m.used()-m.dataset-m.replicas, e.Now.Mono+clientMemoryPeriod
 	return m
 }
 

@@ -203,9 +203,9 @@ func (e *Engine) deleteMoved(keys [][]byte) {
 
 // propagateLoss propagates the deletion of keys that another node has now, except where a defect prevents it.
 func (e *Engine) propagateLoss(keys [][]byte, fromReplicas, fromFile defect.Defect) {
-	e.outgoing.keeps = keeps{e.Defects.Has(fromReplicas), e.Defects.Has(fromFile)}
+	e.outgoing.excluded = excludedTargets{e.Defects.Has(fromReplicas), e.Defects.Has(fromFile)}
 	e.Propagate(append([][]byte{wordDel}, keys...)...)
-	e.outgoing.keeps = keeps{}
+	e.outgoing.excluded = excludedTargets{}
 }
 
 // touchMoved is touch for a key that was migrated.

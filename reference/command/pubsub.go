@@ -320,7 +320,7 @@ func (e *Engine) unsubscribeAll(s *Session) {
 // their statistics.
 func (e *Engine) SlotsGone(slots *slot.Set) {
 	e.costsGone(slots)
-	e.sendOthersAway(slots)
+	e.redirectOtherSlots(slots)
 	e.waits.lastCheck = e.Now.Mono - waitCheckPeriod // clients blocked on their keys are redirected at once
 	for _, name := range slices.Sorted(maps.Keys(e.messages.shard)) {
 		if !slots.Has(e.SlotOf([]byte(name))) && !e.Defects.Has(defect.AllSubscribersGo) {
@@ -366,10 +366,10 @@ func spublish(c *Call) {
 
 // publishToReplicas propagates the message to replicas, but not to the append-only file.
 func (c *Call) publishToReplicas() {
-	keeps := c.outgoing.keeps
-	c.outgoing.keeps.fromFile = true
+	keeps := c.outgoing.excluded
+	c.outgoing.excluded.fromFile = true
 	c.Rewrite(c.Args...)
-	c.outgoing.keeps = keeps
+	c.outgoing.excluded = keeps
 }
 
 // publishToCluster sends the message to other nodes. It copies the arguments, since a script reuses their memory.

@@ -123,7 +123,7 @@ func (c *Call) noteDelete(key []byte) {
 }
 
 // noteStore publishes the event new if the key does not exist yet, and returns the type of the value to be replaced.
-func (c *Call) noteStore(key []byte) (replaced keyspace.Kind) {
+func (c *Call) noteStore(key []byte) (replaced keyspace.Type) {
 	if c.notifications.events&(config.NewEvents|config.OverwrittenEvents|config.RetypedEvents) == 0 {
 		return keyspace.None
 	}
@@ -138,26 +138,26 @@ func (c *Call) noteStore(key []byte) (replaced keyspace.Kind) {
 }
 
 // noteStored publishes that a key was stored, and whether it replaced a value.
-func (c *Call) noteStored(key []byte, replaced, kind keyspace.Kind) {
+func (c *Call) noteStored(key []byte, replaced, stored keyspace.Type) {
 	switch {
 	case c.notifications.as == noEvent: // commands with several effects publish them separately
 		c.noteChange(key)
 	case c.Cmd.event.anew:
 		c.noteChange(key)
-		c.noteReplaced(key, replaced, kind)
+		c.noteReplaced(key, replaced, stored)
 	default:
-		c.noteReplaced(key, replaced, kind)
+		c.noteReplaced(key, replaced, stored)
 		c.noteChange(key)
 	}
 }
 
 // noteReplaced publishes the events overwritten and type_changed, if there was a value before.
-func (c *Call) noteReplaced(key []byte, replaced, kind keyspace.Kind) {
+func (c *Call) noteReplaced(key []byte, replaced, stored keyspace.Type) {
 	if replaced == keyspace.None {
 		return
 	}
 	c.notify(config.OverwrittenEvents, "overwritten", key)
-	if replaced != kind {
+	if replaced != stored {
 		c.notify(config.RetypedEvents, "type_changed", key)
 	}
 }
@@ -221,6 +221,6 @@ func appendMeasured(dst, text []byte) []byte {
 }
 
 // eventChannel returns the prefix of a channel for the selected database.
-func (e *Engine) eventChannel(kind string) []byte {
-	return append(strconv.AppendInt([]byte(kind), int64(e.selected), 10), "__:"...)
+func (e *Engine) eventChannel(prefix string) []byte {
+	return append(strconv.AppendInt([]byte(prefix), int64(e.selected), 10), "__:"...)
 }

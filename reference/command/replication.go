@@ -85,8 +85,8 @@ type ReplicaLink struct {
 	lostAt int64 // where the stream stops, with defect.CopyLosesWrites; 0: nowhere
 }
 
-// following is the replication state of a session.
-type following struct {
+// replicationState has what a session has announced with REPLCONF, and the offsets for WAIT and WAITAOF.
+type replicationState struct {
 	announced ReplicaLink // from REPLCONF, before PSYNC
 	written   int64       // replication offset after the session's last request
 	direct    int64       // the same after its last write outside of scripts and transactions, for a defect

@@ -10,8 +10,8 @@ import (
 // FAILOVER, in standalone mode: a primary exchanges its role with a replica. Writes are paused until the replica has
 // caught up; then the primary replicates it, and PSYNC with FAILOVER promotes it.
 
-// handover is a FAILOVER in progress.
-type handover struct {
+// pendingFailover is a FAILOVER in progress.
+type pendingFailover struct {
 	phase failoverPhase
 	host  string // of the new primary; empty: any replica
 	port  string
@@ -74,7 +74,7 @@ func failOver(c *Call) {
 }
 
 // failoverOptions parses the options of FAILOVER, or replies with an error.
-func (c *Call) failoverOptions() (f handover, ok bool) {
+func (c *Call) failoverOptions() (f pendingFailover, ok bool) {
 	f.until = Never
 	for i := 1; i < len(c.Args); i++ {
 		more := len(c.Args) - i - 1
@@ -107,7 +107,7 @@ func (c *Call) failoverOptions() (f handover, ok bool) {
 	return f, true
 }
 
-func (f *handover) target() string {
+func (f *pendingFailover) target() string {
 	if f.host == "" {
 		return "any replica"
 	}
@@ -167,7 +167,7 @@ func (e *Engine) changePlaces() {
 // FailoverDone reports that the replica was promoted.
 func (e *Engine) FailoverDone() {
 	if e.failover.phase != failoverNone {
-		e.failover = handover{}
+		e.failover = pendingFailover{}
 		e.ResumeWrites()
 	}
 }
@@ -179,7 +179,7 @@ func (e *Engine) FailoverFailed(reason string) {
 		return
 	}
 	e.Host.Notice(fmt.Sprintf("Aborting failover to %s: %s", f.target(), reason))
-	e.failover = handover{}
+	e.failover = pendingFailover{}
 	if f.phase == failoverAsks {
 		e.followAs("", false)
 	}

@@ -292,8 +292,7 @@ func (e *Engine) KeepWaiting() {
 	}
 }
 
-// restartFullSyncs closes the links of replicas that are getting the keys that a command has just deleted. They ask
-// again.
+// restartFullSyncs disconnects the replicas in a full sync, after a command has deleted the keys of their snapshot.
 func (e *Engine) restartFullSyncs() {
 	for _, s := range append([]*Session(nil), e.replicas...) {
 		if s.Replica.WantsSnapshot() {

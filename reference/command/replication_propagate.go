@@ -31,18 +31,18 @@ func (c *changes) add(database int, args [][]byte) {
 // outgoing collects the changes of one request for replicas and the append-only file.
 type outgoing struct {
 	changes
-	forFile   *changes // changes for the append-only file; nil: the same
-	selected  int      // selected database of the stream; noDatabase: SELECT has to come first
-	apart     bool     // the commands are independent: no MULTI
-	muted     bool     // changes are not propagated
-	keeps     keeps    // from redis.set_repl
-	relayed   bool     // the primary's stream is being applied, which is relayed unchanged
-	isMessage bool     // the command is a message to replicas, not a change
-	sent      int64    // total bytes sent to replicas
+	forFile   *changes        // changes for the append-only file; nil: the same
+	selected  int             // selected database of the stream; noDatabase: SELECT has to come first
+	apart     bool            // the commands are independent: no MULTI
+	muted     bool            // changes are not propagated
+	excluded  excludedTargets // from redis.set_repl
+	relayed   bool            // the primary's stream is being applied, which is relayed unchanged
+	isMessage bool            // the command is a message to replicas, not a change
+	sent      int64           // total bytes sent to replicas
 }
 
-// keeps has the targets that a script excludes from propagation (redis.set_repl).
-type keeps struct{ fromReplicas, fromFile bool }
+// excludedTargets has the targets that a script excludes from propagation (redis.set_repl).
+type excludedTargets struct{ fromReplicas, fromFile bool }
 
 // Commands in the stream.
 var (
@@ -90,7 +90,7 @@ func (e *Engine) propagate(args ...[]byte) {
 		return
 	}
 	o := &e.outgoing
-	if o.keeps != (keeps{}) && o.forFile == nil { // from here on, replicas and the file get different commands
+	if o.excluded != (excludedTargets{}) && o.forFile == nil { // from here on, replicas and the file get different commands
 		o.forFile = new(changes)
 		*o.forFile = o.changes
 		o.forFile.buf = append([]byte(nil), o.buf...)
@@ -99,10 +99,10 @@ func (e *Engine) propagate(args ...[]byte) {
 	if o.isMessage && o.commands == 0 {
 		database = o.selected // PING and the like need no SELECT
 	}
-	if o.forFile != nil && !o.keeps.fromFile {
+	if o.forFile != nil && !o.excluded.fromFile {
 		o.forFile.add(database, args)
 	}
-	if !o.keeps.fromReplicas {
+	if !o.excluded.fromReplicas {
 		o.add(database, args)
 	}
 }

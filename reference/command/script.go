@@ -152,7 +152,7 @@ func (ss *knownScripts) compile(text []byte, toStay bool) (*script.Script, error
 	sha := script.Digest(text)
 	if s := ss.known[sha]; s != nil {
 		if toStay {
-			ss.stay(sha)
+			ss.pin(sha)
 		}
 		return s, nil
 	}
@@ -171,8 +171,8 @@ func (ss *knownScripts) compile(text []byte, toStay bool) (*script.Script, error
 	return s, nil
 }
 
-// stay protects a script from eviction.
-func (ss *knownScripts) stay(sha string) {
+// pin protects a script from eviction.
+func (ss *knownScripts) pin(sha string) {
 	for i, name := range ss.evictable {
 		if name == sha {
 			ss.evictable = append(ss.evictable[:i], ss.evictable[i+1:]...)

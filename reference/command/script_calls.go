@@ -86,11 +86,11 @@ type scriptRun struct {
 	wrote    bool
 	allowOOM bool // writes are allowed above maxmemory
 	reply    resp.Writer
-	keeps    keeps
+	keeps    excludedTargets
 }
 
 // Direct is redis.set_repl.
-func (r *scriptRun) Direct(replicas, file bool) { r.keeps = keeps{!replicas, !file} }
+func (r *scriptRun) Direct(replicas, file bool) { r.keeps = excludedTargets{!replicas, !file} }
 
 // Call runs a command for the script (scriptCall).
 func (r *scriptRun) Call(args [][]byte, proto int, _ bool) []byte {
@@ -113,15 +113,15 @@ func (r *scriptRun) Call(args [][]byte, proto int, _ bool) []byte {
 					"script, and it waits for them")
 		}
 	}
-	if problem := r.elsewhere(inner); problem != "" {
+	if problem := r.routingError(inner); problem != "" {
 		return r.refuse(cmd, problem)
 	}
-	e.outgoing.keeps = r.keeps
+	e.outgoing.excluded = r.keeps
 	if e.outgoing.commands > 0 && e.Defects.Has(defect.ScriptTellsFirst) {
-		e.outgoing.keeps.fromReplicas = true
+		e.outgoing.excluded.fromReplicas = true
 	}
 	e.run(inner)
-	e.outgoing.keeps = keeps{}
+	e.outgoing.excluded = excludedTargets{}
 	r.c.anySlot = r.anySlot
 	if len(r.reply.Buf) == 0 { // the command has replied to the client itself
 		r.reply.NullArray()
@@ -179,8 +179,8 @@ func (r *scriptRun) refuses(cmd *Command, args [][]byte) string {
 	return ""
 }
 
-// elsewhere returns why the script may not use the keys of a command, or an empty text (scriptVerifyClusterState).
-func (r *scriptRun) elsewhere(inner *Call) string {
+// routingError returns why the script may not use the keys of a command, or an empty text (scriptVerifyClusterState).
+func (r *scriptRun) routingError(inner *Call) string {
 	e := r.c.Engine
 	if e.scripts.stopped || r.c.Session.Primary && e.replica && e.Defects.Has(defect.PrimaryScriptsRefused) {
 		return "ERR Script attempted to access a non local key in a cluster node"

@@ -74,7 +74,7 @@ func (e *Engine) continueScript() {
 	if !r.saysBusy && e.Now.Mono >= e.busyAt() {
 		r.saysBusy = true
 		e.Host.Warn(fmt.Sprintf("Slow script detected: still in execution after %d milliseconds. You can try killing "+
-			"the script using the %s command. Script name is: %s.", e.Now.Mono-r.begun.Mono, r.killer(), r.name))
+			"the script using the %s command. Script name is: %s.", e.Now.Mono-r.begun.Mono, r.killCommand(), r.name))
 		e.resumeParked() // they get BUSY now
 	}
 	if r.interpreter.Stopped() {
@@ -111,8 +111,8 @@ func (e *Engine) busyAt() clock.Millis {
 // RunsScript reports whether a script is paused.
 func (e *Engine) RunsScript() bool { return e.scripts.running != nil }
 
-// killer returns the command that stops the script.
-func (r *running) killer() string {
+// killCommand returns the command that stops the script.
+func (r *running) killCommand() string {
 	if r.isFunction {
 		return "FUNCTION KILL"
 	}

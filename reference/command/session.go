@@ -22,7 +22,7 @@ type Session struct {
 	// Secured is set for TLS connections. Redirections then name TLS ports.
 	Secured bool
 
-	ipv6   bool   // connected over IPv6, so it gets addresses of that kind
+	ipv6   bool   // connected over IPv6, so it gets IPv6 addresses
 	direct string // address it connected to, for direct clients (cluster_addresses.go)
 
 	// Reply collects data for the client, in order. The node sends and clears it.
@@ -62,11 +62,11 @@ type Session struct {
 	watching      []watchedKey
 	watchBroken   bool // a watched key has changed: EXEC fails
 	subscriptions subscriptions
-	wait          wait      // state while Blocked
-	move          *slotMove // the atomic migration that uses the connection
-	peerID        string    // cluster node id of the other side, if it has sent one
-	internal      bool      // authenticated as a Redis node, which allows only CLUSTER SYNCSLOTS
-	following     following // replication.go
+	wait          wait             // state while Blocked
+	move          *slotMove        // the atomic migration that uses the connection
+	peerID        string           // cluster node id of the other side, if it has sent one
+	internal      bool             // authenticated as a Redis node, which allows only CLUSTER SYNCSLOTS
+	following     replicationState // replication.go
 }
 
 // Authenticated reports whether the client has authenticated. Before that, its requests must be small.

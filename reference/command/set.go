@@ -104,7 +104,7 @@ func smove(c *Call) {
 		c.Reply.Int(0)
 		return
 	}
-	if source.Kind != keyspace.SetKind || there && target.Kind != keyspace.SetKind {
+	if source.Kind != keyspace.SetType || there && target.Kind != keyspace.SetType {
 		c.Error(errWrongType)
 		return
 	}

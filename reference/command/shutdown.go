@@ -29,8 +29,8 @@ type ShutdownHow struct {
 	Failover                 bool // promote a replica at the end (Valkey 9)
 }
 
-// ending is a shutdown in progress.
-type ending struct {
+// pendingShutdown is a shutdown in progress.
+type pendingShutdown struct {
 	how     ShutdownHow
 	until   clock.Millis // deadline for replicas to catch up (mono)
 	saving  bool
@@ -72,7 +72,7 @@ func shutdown(c *Call) {
 		c.Error(errSyntax)
 	case how.Failover && c.Cluster == nil:
 		c.Error("ERR SHUTDOWN FAILOVER is only supported in cluster mode.")
-	case abort && c.ending == nil:
+	case abort && c.shuttingDown == nil:
 		c.Error("ERR No shutdown in progress.")
 	case abort:
 		c.Host.Warn("Shutdown manually aborted.")
@@ -92,24 +92,24 @@ func shutdown(c *Call) {
 func (e *Engine) Shutdown(how ShutdownHow) { e.shutdownFor(how) }
 
 // Ending reports whether the node is shutting down.
-func (e *Engine) Ending() bool { return e.ending != nil }
+func (e *Engine) Ending() bool { return e.shuttingDown != nil }
 
 // shutdownFor is Shutdown for clients that get an error if it fails.
 func (e *Engine) shutdownFor(how ShutdownHow, waiting ...*Session) {
 	if e.loading != nil {
 		how.NoSave, how.Save = true, false // an incomplete data set must not replace the file
 	}
-	if e.ending == nil {
-		e.ending = &ending{until: e.Now.Mono + 1000*e.Config.Millis("shutdown-timeout")}
+	if e.shuttingDown == nil {
+		e.shuttingDown = &pendingShutdown{until: e.Now.Mono + 1000*e.Config.Millis("shutdown-timeout")}
 		e.pauses.shutdown = pause{until: Never}
 		if !how.Now && !e.replicasHaveAll() {
 			e.Host.Notice("Waiting for replicas before shutting down.")
 		}
 	}
-	e.ending.how = how
-	e.ending.waiting = append(e.ending.waiting, waiting...)
+	e.shuttingDown.how = how
+	e.shuttingDown.waiting = append(e.shuttingDown.waiting, waiting...)
 	if how.Now {
-		e.ending.until = e.Now.Mono
+		e.shuttingDown.until = e.Now.Mono
 	}
 	e.tickShutdown()
 }
@@ -129,12 +129,12 @@ func (e *Engine) replicasHaveAll() bool {
 
 // holdsSignal reports whether a shutdown by signal has to wait because of DEBUG PAUSE-CRON.
 func (e *Engine) holdsSignal() bool {
-	return e.debugging.cronPaused && len(e.ending.waiting) == 0 && !e.ending.how.Now
+	return e.debugging.cronPaused && len(e.shuttingDown.waiting) == 0 && !e.shuttingDown.how.Now
 }
 
 // tickShutdown continues when replicas have caught up or the deadline has passed.
 func (e *Engine) tickShutdown() {
-	end := e.ending
+	end := e.shuttingDown
 	if end == nil || end.saving || e.holdsSignal() || e.Now.Mono < end.until && !e.replicasHaveAll() || e.awaitsBase() {
 		return
 	}
@@ -182,10 +182,10 @@ func (e *Engine) tickShutdown() {
 
 // shutdownDeadline returns when tickShutdown is due (mono).
 func (e *Engine) shutdownDeadline() clock.Millis {
-	if e.ending == nil || e.ending.saving || e.holdsSignal() || e.awaitsBase() {
+	if e.shuttingDown == nil || e.shuttingDown.saving || e.holdsSignal() || e.awaitsBase() {
 		return Never
 	}
-	return e.ending.until
+	return e.shuttingDown.until
 }
 
 // finalSaved stops the node after its last snapshot, or aborts the shutdown if saving failed.
@@ -193,7 +193,7 @@ func (e *Engine) finalSaved(saved bool) {
 	switch {
 	case saved:
 		e.end()
-	case e.ending.how.Force:
+	case e.shuttingDown.how.Force:
 		e.Host.Warn("Error trying to save the DB, but will exit anyway: FORCE was said.")
 		e.end()
 	default:
@@ -204,7 +204,7 @@ func (e *Engine) finalSaved(saved bool) {
 }
 
 func (e *Engine) end() {
-	if e.ending != nil && e.ending.how.Failover && e.Cluster != nil && !e.replica {
+	if e.shuttingDown != nil && e.shuttingDown.how.Failover && e.Cluster != nil && !e.replica {
 		e.handOver()
 	}
 	e.file.closing = true // fsync the append-only file
@@ -226,8 +226,8 @@ func (e *Engine) handOver() {
 
 // shutdownFailed aborts the shutdown and ends its pause.
 func (e *Engine) shutdownFailed() {
-	waiting := e.ending.waiting
-	e.ending = nil
+	waiting := e.shuttingDown.waiting
+	e.shuttingDown = nil
 	e.pauses.shutdown = pause{}
 	for _, s := range waiting {
 		s.lateReply().Error(errShutdown)

@@ -254,7 +254,7 @@ func xadd(c *Call) {
 	case !c.propagates():
 	case t.refGiven, t.as.producer != nil:
 		c.Rewrite(append([][]byte{[]byte("XADD"), key, id.AppendText(nil)}, words...)...)
-		t.tell(c, key, s)
+		t.propagate(c, key, s)
 		if t.as.producer != nil {
 			c.propagateSent(key, t.as, s, id)
 		}
@@ -306,7 +306,7 @@ func xtrim(c *Call) {
 		c.Modified(key, s)
 		c.Changed(removed)
 		if t.refGiven {
-			t.tell(c, key, s)
+			t.propagate(c, key, s)
 		} else if t.Whole {
 			args := slices.Clone(c.Args)
 			t.rewriteExact(args, s)

@@ -152,8 +152,8 @@ func isNeeded(s *keyspace.Stream, id keyspace.StreamID) bool {
 	return false
 }
 
-// tell propagates the deletions.
-func (d *deletion) tell() {
+// propagate propagates the deletions.
+func (d *deletion) propagate() {
 	for _, group := range d.order {
 		d.c.Rewrite(append([][]byte{[]byte("XACK"), d.key, []byte(group)}, d.acked[group]...)...)
 	}
@@ -172,7 +172,7 @@ func (d *deletion) end() {
 		return
 	}
 	d.c.Changed(changes)
-	d.tell()
+	d.propagate()
 	d.c.as("xdel")
 	if len(d.gone) == 0 {
 		d.c.as(noEvent)
@@ -268,8 +268,8 @@ func (t *trimArgs) toTrim(s *keyspace.Stream) (ids []keyspace.StreamID) {
 	return ids
 }
 
-// tell propagates the trimming of a request with an option for references, which older replicas do not know.
-func (t *trimArgs) tell(c *Call, key []byte, s *keyspace.Stream) {
+// propagate propagates the trimming of a request with an option for references, which older replicas do not know.
+func (t *trimArgs) propagate(c *Call, key []byte, s *keyspace.Stream) {
 	if !t.given {
 		return
 	}
@@ -277,6 +277,6 @@ func (t *trimArgs) tell(c *Call, key []byte, s *keyspace.Stream) {
 		c.Rewrite([]byte("XTRIM"), key, []byte("MAXLEN"), []byte("="), strconv.AppendInt(nil, int64(s.Len()), 10))
 	}
 	if t.done != nil {
-		t.done.tell()
+		t.done.propagate()
 	}
 }

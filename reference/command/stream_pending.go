@@ -262,8 +262,8 @@ func (cl *claim) options(c *Call, i int) (force bool, last keyspace.StreamID, ok
 	return force, last, true
 }
 
-// lookedAtPerClaim limits the pending entries that XAUTOCLAIM checks, per entry in COUNT.
-const lookedAtPerClaim = 10
+// attemptsPerClaim limits the pending entries that XAUTOCLAIM checks, per entry in COUNT.
+const attemptsPerClaim = 10
 
 func xautoclaim(c *Call) {
 	cl := claim{at: c.Now.Wall, times: -1}
@@ -308,7 +308,7 @@ func xautoclaim(c *Call) {
 		c.Reply.Array(n)
 	}, func() (n int) {
 		p := cl.group.Pending(from)
-		for attempts := limit * lookedAtPerClaim; p != nil && attempts > 0 && limit > 0; attempts-- {
+		for attempts := limit * attemptsPerClaim; p != nil && attempts > 0 && limit > 0; attempts-- {
 			following := cl.group.PendingAfter(p)
 			switch {
 			case !cl.stream.Has(p.ID):

@@ -82,11 +82,11 @@ func nameOf(words [][]byte) []byte {
 // remembers applies the configured limits to a stream, unless it has its own.
 func (c *Call) remembers(s *keyspace.Stream) {
 	if s.Recall() == (keyspace.Recall{}) {
-		s.SetRecall(c.usualRecall())
+		s.SetRecall(c.defaultRecall())
 	}
 }
 
-func (c *Call) usualRecall() keyspace.Recall {
+func (c *Call) defaultRecall() keyspace.Recall {
 	return keyspace.Recall{Seconds: c.Config.Int("stream-idmp-duration"), Entries: c.Config.Int("stream-idmp-maxsize")}
 }
 
@@ -126,7 +126,7 @@ func xcfgset(c *Call) {
 	}
 	r := s.Recall()
 	if r == (keyspace.Recall{}) {
-		r = c.usualRecall()
+		r = c.defaultRecall()
 	}
 	seconds, entries := false, false
 	for i := 2; i < len(c.Args); i += 2 {
@@ -176,7 +176,7 @@ func (c *Call) recallArg(i int, unit string, most int64, given *bool, n *int64) 
 func (c *Call) writeProducers(s *keyspace.Stream) {
 	r := s.Recall()
 	if r == (keyspace.Recall{}) {
-		r = c.usualRecall()
+		r = c.defaultRecall()
 	}
 	producers, entries := 0, 0
 	for _, p := range s.Producers() {

@@ -298,8 +298,8 @@ func (r *streamRead) read(c *Call, i int, key []byte, s *keyspace.Stream) bool {
 	if nothing && !history && c.lacks("consumers without entries") && m.group.Consumer(c.Args[r.group+1]) == nil {
 		return false
 	}
-	tell := nothing && c.differs("XREADGROUP CLAIM") || r.noAck && !c.Defects.Has(defect.NoAckReadersStayHere)
-	m.join(c, c.Args[r.group+1], tell)
+	propagateNow := nothing && c.differs("XREADGROUP CLAIM") || r.noAck && !c.Defects.Has(defect.NoAckReadersStayHere)
+	m.join(c, c.Args[r.group+1], propagateNow)
 	if history {
 		if c.Defects.Has(defect.OwnEntriesWait) && r.waits && !c.inTransaction && !c.Session.wait.blocked &&
 			m.consumer.Pending(r.after[i].Next()) == nil {
@@ -342,7 +342,7 @@ func (r *streamRead) wait(c *Call) {
 	if r.count == 0 && c.lacks("blocked requests restart") {
 		r.count = blockedCount
 	}
-	w := c.WaitForKeys(r.first, r.n, keyspace.StreamKind, r.deadline, r.serve, replyNullArray)
+	w := c.WaitForKeys(r.first, r.n, keyspace.StreamType, r.deadline, r.serve, replyNullArray)
 	e := c.Engine
 	if r.claims {
 		w.again = func() clock.Millis { return r.claimable(e, w.args) }
@@ -452,13 +452,13 @@ type member struct {
 }
 
 // join returns the consumer, and creates it if necessary. A new consumer is propagated with its first entry, or here if
-// tell is set.
-func (m *member) join(c *Call, name []byte, tell bool) {
+// propagateNow is set.
+func (m *member) join(c *Call, name []byte, propagateNow bool) {
 	if m.consumer = m.group.Consumer(name); m.consumer == nil {
 		m.consumer = m.group.AddConsumer(name, c.Now.Wall)
 		c.notify(config.StreamEvents, "xgroup-createconsumer", m.key)
 		c.Changed(1)
-		if tell {
+		if propagateNow {
 			c.Rewrite(wordXGroup, wordCreateConsumer, m.key, m.group.Name, m.consumer.Name)
 		}
 	}

@@ -65,7 +65,7 @@ func setAll(c *Call) bool {
 		if c.Defects.Has(defect.MSetKeepsFirst) && i > 1 && string(c.Args[i]) == string(c.Args[1]) {
 			value = c.Args[2]
 		}
-		c.Store(c.Args[i], keyspace.Value{Kind: keyspace.String, Str: value, ExpireAt: c.oldEnd(c.Args[i])})
+		c.Store(c.Args[i], keyspace.Value{Kind: keyspace.String, Str: value, ExpireAt: c.oldExpiry(c.Args[i])})
 	}
 	c.Changed(len(c.Args) / 2)
 	return true

@@ -12,10 +12,10 @@ import (
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
-// settingCommands are SET and its variants, and commands that delete strings under conditions.
-var settingCommands = slices.Concat(plainSettingCommands, conditionCommands, severalCommands)
+// stringSetCommands are SET and its variants, and commands that delete strings under conditions.
+var stringSetCommands = slices.Concat(plainSetCommands, conditionCommands, severalCommands)
 
-var plainSettingCommands = []Command{
+var plainSetCommands = []Command{
 	{
 		Name: "set", Arity: -3, Flags: Write | DenyOOM, Group: "string",
 		Keys:  varying(ReadWriteKey|ReturnsValue|UpdatesValue, setAccess),
@@ -289,7 +289,7 @@ func getset(c *Call) {
 	if _, ok := replyString(c); !ok {
 		return
 	}
-	c.Store(c.Args[1], keyspace.Value{Kind: keyspace.String, Str: c.Args[2], ExpireAt: c.oldEnd(c.Args[1])})
+	c.Store(c.Args[1], keyspace.Value{Kind: keyspace.String, Str: c.Args[2], ExpireAt: c.oldExpiry(c.Args[1])})
 	c.Changed(1)
 	c.Rewrite(wordSet, c.Args[1], c.Args[2])
 }

@@ -12,7 +12,7 @@ import (
 var groups = [][]Command{
 	connectionCommands, clusterFlagCommands, clientCommands, trackingCommands, transactionCommands, pubsubCommands,
 	stringCommands, lcsCommands, bitCommands, bitfieldCommands, hyperloglogCommands, geoCommands, geoSearchCommands,
-	settingCommands, counterCommands, keyCommands, objectCommands, expiryCommands, databaseCommands,
+	stringSetCommands, counterCommands, keyCommands, objectCommands, expiryCommands, databaseCommands,
 	listCommands, listMoveCommands, listWaitCommands, hashCommands, setCommands, setRandomCommands, setAlgebraCommands,
 	zsetCommands, zrangeCommands, zpopCommands, zwaitCommands, zalgebraCommands, sortCommands,
 	arrayCommands, arrayInsertCommands, arraySearchCommands,

@@ -10,7 +10,7 @@ import (
 
 // argument is an argument in COMMAND DOCS.
 type argument struct {
-	name, kind        string
+	name, typ         string
 	keySpec           string // index of its key specification; empty: not a key
 	token             string
 	hasToken          bool // the token may be an empty string
@@ -78,10 +78,10 @@ func (r *syntaxReader) argument() argument {
 	r.rest = r.rest[end:]
 	switch {
 	case r.take("{"):
-		a.kind, a.parts = "block", r.arguments()
+		a.typ, a.parts = "block", r.arguments()
 		r.take("}")
 	case r.take("("):
-		a.kind, a.parts = "oneof", r.arguments()
+		a.typ, a.parts = "oneof", r.arguments()
 		r.take(")")
 	}
 	switch {
@@ -97,22 +97,22 @@ func (r *syntaxReader) argument() argument {
 func argumentOf(word string) (a argument) {
 	word, a.deprecated, _ = strings.Cut(word, "!")
 	word, a.since, _ = strings.Cut(word, "@")
-	word, kind, typed := strings.Cut(strings.TrimSuffix(word, ">"), "<")
+	word, typ, typed := strings.Cut(strings.TrimSuffix(word, ">"), "<")
 	a.name = word
 	if at := strings.LastIndexByte(word, '='); at >= 0 {
 		a.token, a.name, a.hasToken = strings.Trim(word[:at], `"`), word[at+1:], true
 	} else if strings.ToUpper(word) == word {
-		a.token, a.name, a.hasToken, kind = word, strings.ToLower(word), true, "token"
+		a.token, a.name, a.hasToken, typ = word, strings.ToLower(word), true, "token"
 	}
-	if base := strings.TrimRight(kind, "0123456789"); typed && base != kind {
-		kind, a.keySpec = base, kind[len(base):]
+	if base := strings.TrimRight(typ, "0123456789"); typed && base != typ {
+		typ, a.keySpec = base, typ[len(base):]
 	}
-	a.kind = argumentKinds[kind]
+	a.typ = argumentTypes[typ]
 	return a
 }
 
-// argumentKinds has Redis's names of argument types.
-var argumentKinds = map[string]string{
+// argumentTypes has Redis's names of argument types.
+var argumentTypes = map[string]string{
 	"": "string", "int": "integer", "double": "double", "time": "unix-time", "pattern": "pattern",
 	"key": "key", "token": "pure-token",
 }
@@ -125,7 +125,7 @@ func writeArguments(w *resp.Writer, all []argument) {
 		w.BulkString("name")
 		w.BulkString(a.name)
 		w.BulkString("type")
-		w.BulkString(a.kind)
+		w.BulkString(a.typ)
 		if a.keySpec != "" {
 			w.BulkString("key_spec_index")
 			w.Int(int64(a.keySpec[0] - '0'))

@@ -86,12 +86,12 @@ func waitForFile(c *Call) {
 }
 
 // fileHasReached reports whether the conditions of a WAITAOF hold.
-func (e *Engine) fileHasReached(f *following) bool {
+func (e *Engine) fileHasReached(f *replicationState) bool {
 	return (!f.wantsLocal || e.isOnDisk(f)) && e.replicasWithFile(f.upTo) >= f.wants
 }
 
 // isOnDisk reports whether the session's writes are fsynced here.
-func (e *Engine) isOnDisk(f *following) bool {
+func (e *Engine) isOnDisk(f *replicationState) bool {
 	if e.Defects.Has(defect.OwnWritesSynced) {
 		return e.file.phase == fileOn && e.file.written >= f.upToLocal
 	}

@@ -127,14 +127,14 @@ type scoreChange struct {
 	added, moved, skipped bool
 }
 
-// looksAtOld reports whether the options depend on the old score.
-func (o *zaddOptions) looksAtOld() bool {
+// needsOldScore reports whether the options depend on the old score.
+func (o *zaddOptions) needsOldScore() bool {
 	return o.ifAbsent || o.ifThere || o.ifGreater || o.ifLess || o.increment
 }
 
 // apply sets or increments the score of a member. ok is false if the sum is NaN.
 func (o *zaddOptions) apply(z *keyspace.ZSet, member []byte, score float64) (did scoreChange, ok bool) {
-	if !o.looksAtOld() {
+	if !o.needsOldScore() {
 		did.score = score
 		did.added, did.moved = z.Set(member, withoutMinus(score))
 		return did, true

@@ -280,8 +280,8 @@ func zintercard(c *Call) {
 	c.Reply.Int(found)
 }
 
-// worth returns the weighted score of a member in a source.
-func (q *scoredQuery) worth(source *scored, score float64) float64 {
+// weightedScore returns the weighted score of a member in a source.
+func (q *scoredQuery) weightedScore(source *scored, score float64) float64 {
 	if q.counts {
 		return source.weight
 	}
@@ -299,7 +299,7 @@ func uniteScored(q *scoredQuery) *keyspace.ZSet {
 	for i := range q.sources {
 		source := &q.sources[i]
 		for member, score := range source.all() {
-			score = zeroIfNaN(q.worth(source, score))
+			score = zeroIfNaN(q.weightedScore(source, score))
 			if before, there := result.Score(member); there {
 				score = q.aggregate(before, score)
 			}
@@ -321,14 +321,14 @@ func (q *scoredQuery) eachCommon(visit func(member []byte, score float64) bool) 
 	first := &q.sources[0]
 next:
 	for member, score := range first.all() {
-		score = zeroIfNaN(q.worth(first, score))
+		score = zeroIfNaN(q.weightedScore(first, score))
 		for i := range q.sources[1:] {
 			source := &q.sources[1+i]
 			more, there := source.score(member)
 			if !there {
 				continue next
 			}
-			score = q.aggregate(score, q.worth(source, more))
+			score = q.aggregate(score, q.weightedScore(source, more))
 		}
 		if !visit(member, score) {
 			return

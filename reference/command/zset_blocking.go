@@ -85,7 +85,7 @@ func (c *Call) waitForScored(i, n int, deadline clock.Millis, serve func(c *Call
 		c.Reply.NullArray()
 		return
 	}
-	c.WaitForKeys(i, n, keyspace.ZSetKind, deadline, func(c *Call, key []byte) {
+	c.WaitForKeys(i, n, keyspace.ZSetType, deadline, func(c *Call, key []byte) {
 		if z, ok := writeObject[keyspace.ZSet](c, key); ok && z != nil {
 			serve(c, key, z)
 		}

@@ -31,15 +31,15 @@ func absent(kind Kind, name, fallback, missing, instead string) Param {
 	}
 }
 
-// moot returns an option without effect. why completes "no effect: ...".
-func moot(kind Kind, name, fallback, why string) Param {
+// noEffect returns an option without effect. why completes "no effect: ...".
+func noEffect(kind Kind, name, fallback, why string) Param {
 	return Param{Name: name, Kind: kind, Default: fallback, Min: math.MinInt64, Max: noLimit, Settable: true,
 		Moot: true, Doc: "no effect: " + why}
 }
 
 // mootInt is moot for a number with limits.
 func mootInt(least, most int64, name, fallback, why string) Param {
-	p := moot(Int, name, fallback, why)
+	p := noEffect(Int, name, fallback, why)
 	p.Min, p.Max = least, most
 	return p
 }
@@ -55,26 +55,26 @@ const (
 
 var foreign = []Param{
 	// Memory.
-	moot(Bool, "replica-ignore-maxmemory", "yes", "a replica evicts nothing by itself"),
-	moot(Bool, "lazyfree-lazy-eviction", "no", offLazy),
-	moot(Bool, "lazyfree-lazy-expire", "no", offLazy),
-	moot(Bool, "lazyfree-lazy-server-del", "no", offLazy),
-	moot(Bool, "lazyfree-lazy-user-del", "no", offLazy),
-	moot(Bool, "lazyfree-lazy-user-flush", "no", offLazy),
-	moot(Bool, "replica-lazy-flush", "no", offLazy),
-	moot(Bool, "activedefrag", "no", offDefrag),
-	moot(Memory, "active-defrag-ignore-bytes", "104857600", offDefrag),
+	noEffect(Bool, "replica-ignore-maxmemory", "yes", "a replica evicts nothing by itself"),
+	noEffect(Bool, "lazyfree-lazy-eviction", "no", offLazy),
+	noEffect(Bool, "lazyfree-lazy-expire", "no", offLazy),
+	noEffect(Bool, "lazyfree-lazy-server-del", "no", offLazy),
+	noEffect(Bool, "lazyfree-lazy-user-del", "no", offLazy),
+	noEffect(Bool, "lazyfree-lazy-user-flush", "no", offLazy),
+	noEffect(Bool, "replica-lazy-flush", "no", offLazy),
+	noEffect(Bool, "activedefrag", "no", offDefrag),
+	noEffect(Memory, "active-defrag-ignore-bytes", "104857600", offDefrag),
 	mootInt(0, 1000, "active-defrag-threshold-lower", "10", offDefrag),
 	mootInt(0, 1000, "active-defrag-threshold-upper", "100", offDefrag),
 	mootInt(1, 99, "active-defrag-cycle-min", "1", offDefrag),
 	mootInt(1, 99, "active-defrag-cycle-max", "25", offDefrag),
 	mootInt(1, noLimit, "active-defrag-max-scan-fields", "1000", offDefrag),
-	moot(Bool, "jemalloc-bg-thread", "yes", "memory is not jemalloc's"),
-	moot(Bool, "activerehashing", "yes", offTuning),
-	moot(Bool, "disable-thp", "yes", "there is no fork that huge pages would make slow"),
+	noEffect(Bool, "jemalloc-bg-thread", "yes", "memory is not jemalloc's"),
+	noEffect(Bool, "activerehashing", "yes", offTuning),
+	noEffect(Bool, "disable-thp", "yes", "there is no fork that huge pages would make slow"),
 
 	// Append-only file.
-	moot(Bool, "aof-disable-auto-gc", "no", "files that a rewrite has made obsolete are always removed"),
+	noEffect(Bool, "aof-disable-auto-gc", "no", "files that a rewrite has made obsolete are always removed"),
 
 	// Values.
 	mootInt(math.MinInt32, math.MaxInt32, "list-max-listpack-size", "-2", "a list is held in one way, whatever its size"),
@@ -85,11 +85,11 @@ var foreign = []Param{
 	mootInt(1, 10, "active-expire-effort", "1", offTuning),
 
 	// Replication.
-	moot(Bool, "rdb-del-sync-files", "no", "a snapshot for a replica never touches the disk"),
-	moot(Bool, "repl-disable-tcp-nodelay", "no", "what is for replicas is sent at once"),
-	moot(Bool, "replica-announced", "yes", "this concerns Sentinel alone"),
+	noEffect(Bool, "rdb-del-sync-files", "no", "a snapshot for a replica never touches the disk"),
+	noEffect(Bool, "repl-disable-tcp-nodelay", "no", "what is for replicas is sent at once"),
+	noEffect(Bool, "replica-announced", "yes", "this concerns Sentinel alone"),
 	mootInt(0, math.MaxInt32, "replica-priority", "100", "a cluster's election does not look at it"),
-	moot(Bool, "replica-ignore-disk-write-errors", "no", "a replica always goes on when it cannot save a snapshot"),
+	noEffect(Bool, "replica-ignore-disk-write-errors", "no", "a replica always goes on when it cannot save a snapshot"),
 	mootEnum("propagation-error-behavior", "a replica names such errors in its log and goes on", "ignore", "panic",
 		"panic-on-replicas"),
 
@@ -98,17 +98,17 @@ var foreign = []Param{
 
 	// The process.
 	mootInt(0, math.MaxInt32, "hz", "10", "what is due is done when it is due"),
-	moot(Bool, "dynamic-hz", "yes", "what is due is done when it is due"),
+	noEffect(Bool, "dynamic-hz", "yes", "what is due is done when it is due"),
 	mootInt(1, 128, "io-threads", "1", "one loop does all"),
-	moot(Bool, "io-threads-do-reads", "no", "one loop does all"),
-	moot(Bool, "crash-log-enabled", "yes", "a crash shows the stacks of all goroutines"),
-	moot(Bool, "crash-memcheck-enabled", "yes", "a crash shows the stacks of all goroutines"),
-	moot(String, "ignore-warnings", "", "there are no such warnings"),
-	moot(String, "server_cpulist", "", offAffinity),
-	moot(String, "bio_cpulist", "", offAffinity),
-	moot(String, "aof_rewrite_cpulist", "", offAffinity),
-	moot(String, "bgsave_cpulist", "", offAffinity),
-	moot(String, "locale-collate", "", "SORT ALPHA and Lua compare bytes"),
+	noEffect(Bool, "io-threads-do-reads", "no", "one loop does all"),
+	noEffect(Bool, "crash-log-enabled", "yes", "a crash shows the stacks of all goroutines"),
+	noEffect(Bool, "crash-memcheck-enabled", "yes", "a crash shows the stacks of all goroutines"),
+	noEffect(String, "ignore-warnings", "", "there are no such warnings"),
+	noEffect(String, "server_cpulist", "", offAffinity),
+	noEffect(String, "bio_cpulist", "", offAffinity),
+	noEffect(String, "aof_rewrite_cpulist", "", offAffinity),
+	noEffect(String, "bgsave_cpulist", "", offAffinity),
+	noEffect(String, "locale-collate", "", "SORT ALPHA and Lua compare bytes"),
 
 	// Network.
 	mootInt(0, math.MaxUint32, "socket-mark-id", "0", "sockets are not marked"),
@@ -116,7 +116,7 @@ var foreign = []Param{
 
 // mootEnum is moot for an enumeration; the first choice is the default.
 func mootEnum(name, why string, choices ...string) Param {
-	p := moot(Enum, name, choices[0], why)
+	p := noEffect(Enum, name, choices[0], why)
 	p.Choices = choices
 	return p
 }

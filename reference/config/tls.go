@@ -33,12 +33,12 @@ var secure = []Param{
 	{Name: "tls-session-caching", Kind: Bool, Default: "yes",
 		Settable: true, Doc: "allow clients to resume sessions, which is faster"},
 
-	moot(String, "tls-ciphersuites", "", "TLS 1.3 has good ciphers only"),
-	moot(Bool, "tls-prefer-server-ciphers", "no", "the best cipher that both sides have is taken"),
-	moot(String, "tls-dh-params-file", "", "keys are agreed on by elliptic curves"),
-	mootInt(0, 1<<31-1, "tls-session-cache-size", "20480", offSessions),
-	mootInt(0, 1<<31-1, "tls-session-cache-timeout", "300", offSessions),
+	noEffect(String, "tls-ciphersuites", "", "TLS 1.3 has good ciphers only"),
+	noEffect(Bool, "tls-prefer-server-ciphers", "no", "the best cipher that both sides have is taken"),
+	noEffect(String, "tls-dh-params-file", "", "keys are agreed on by elliptic curves"),
+	mootInt(0, 1<<31-1, "tls-session-cache-size", "20480", whyNoSessionCache),
+	mootInt(0, 1<<31-1, "tls-session-cache-timeout", "300", whyNoSessionCache),
 }
 
-// offSessions is why there is no session cache.
-const offSessions = "sessions are kept by the clients"
+// whyNoSessionCache is why there is no session cache.
+const whyNoSessionCache = "sessions are kept by the clients"

@@ -15,8 +15,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/server"
 )
 
-// lookEvery is how often watch polls an operation.
-const lookEvery = 300 * time.Millisecond
+// pollPeriod is how often watch polls an operation.
+const pollPeriod = 300 * time.Millisecond
 
 func (c *client) operationsCommand() *cobra.Command {
 	watch := false
@@ -77,7 +77,7 @@ func (c *client) watch(ctx context.Context, id string) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(lookEvery):
+		case <-time.After(pollPeriod):
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"unique"
 )
 
-// Defect is one deliberate error. The place that keeps the rule it breaks asks Set.Has for it.
+// Defect is one deliberate error. The code that implements the broken rule checks it with Set.Has.
 type Defect uint16
 
 // Info describes a defect.
@@ -21,7 +21,7 @@ type Info struct {
 	Name string
 	// Area is the folder of the features that its rule belongs to: "redirection".
 	Area string
-	// Does says what a node with it does and, unless that goes without saying, what it should do.
+	// Does describes the wrong behavior, and the right one if that is not obvious.
 	Does string
 }
 
@@ -65,7 +65,7 @@ func Of(defects ...Defect) Set {
 	return Set{unique.Make(bits)}
 }
 
-// Has says whether the node is to err in this way.
+// Has reports whether the set contains a defect.
 func (s Set) Has(d Defect) bool { return s != Set{} && s.holds(d) }
 
 func (s Set) holds(d Defect) bool { return s.bits.Value()[d/64]&(1<<(d%64)) != 0 }

@@ -293,7 +293,7 @@ func (a *arena[E]) dropSlab(id uint32) {
 	*s = slab[E]{}
 	a.numbers = append(a.numbers, id)
 	for keep := blocksAlways - 1 + (len(a.slabs)-len(a.numbers))/slabsPerBlock; len(a.blocks) > keep; {
-		a.source.give(asBytes(a.popBlock()))
+		a.source.release(asBytes(a.popBlock()))
 		a.bytes -= slabBytesMax
 	}
 }

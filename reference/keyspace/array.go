@@ -40,7 +40,7 @@ func (db *DB) NewArray() *Array {
 }
 
 // NewArray returns an empty array.
-func NewArray() *Array { return &Array{size: uint64(usual.ArraySlice)} }
+func NewArray() *Array { return &Array{size: uint64(defaultLimits.ArraySlice)} }
 
 // find returns the position of a slice, or where to insert it.
 func (a *Array) find(number uint64) (int, bool) {
@@ -287,8 +287,8 @@ func (a *Array) Shape() ArrayShape {
 	return shape
 }
 
-// Kind returns ArrayKind.
-func (a *Array) Kind() Kind { return ArrayKind }
+// Type implements Object.
+func (a *Array) Type() Type { return ArrayType }
 
 // Encoding is "sliced-array".
 func (a *Array) Encoding() string { return "sliced-array" }

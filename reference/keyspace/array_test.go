@@ -14,7 +14,7 @@ func TestArrayIsLikeAMap(t *testing.T) {
 	for seed := range uint64(28) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		db := New()
-		l := usual
+		l := defaultLimits
 		if seed%2 == 1 {
 			l.ArraySlice, l.ArraySparseMax, l.ArraySparseMin = 256, int(seed%5), int(seed%3)
 		}

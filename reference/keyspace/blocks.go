@@ -53,8 +53,8 @@ func (b *blocks) take() []byte {
 	return b.mappings[b.current][b.cut-slabBytesMax : b.cut : b.cut]
 }
 
-// give releases a block.
-func (b *blocks) give(block []byte) {
+// release releases a block.
+func (b *blocks) release(block []byte) {
 	if b.memory != nil {
 		b.memory.Discard(block)
 		b.returned = append(b.returned, block)

@@ -61,7 +61,7 @@ func NewSeeded(seed uint64) *DB { return NewIn(nil, seed) }
 
 // NewIn is NewSeeded with a Memory for the slabs; nil: the heap.
 func NewIn(memory Memory, seed uint64) *DB {
-	db := &DB{hasher: newHasher(seed), limits: usual, wholeBytes: usualWhole, blocks: &blocks{memory: memory}}
+	db := &DB{hasher: newHasher(seed), limits: defaultLimits, wholeBytes: defaultWhole, blocks: &blocks{memory: memory}}
 	db.Flush()
 	return db
 }
@@ -101,8 +101,8 @@ func (db *DB) Get(s slot.Slot, key []byte) (v Value, ok bool) {
 // Set inserts or replaces key, its value and its expiry. Both key and string are copied; they may be views into this
 // DB. A replaced string of about the same length is overwritten in place. An object is held as it is.
 func (db *DB) Set(s slot.Slot, key []byte, v Value) {
-	if v.Kind != String && (v.Object == nil || v.Object.Kind() != v.Kind) {
-		panic(fmt.Sprintf("keyspace: a value of kind %v cannot be stored", v.Kind))
+	if v.Kind != String && (v.Object == nil || v.Object.Type() != v.Kind) {
+		panic(fmt.Sprintf("keyspace: a value of type %v cannot be stored", v.Kind))
 	}
 	db.Changing(s)
 	g := db.group(s)
@@ -319,7 +319,7 @@ func (db *DB) read(rec record, v *Value) {
 		v.Kind, v.Str = String, rec.shortStr()
 		return
 	}
-	v.Kind, v.Raw, v.ExpireAt = rec.kind(), rec.raw(), rec.expiry()
+	v.Kind, v.Raw, v.ExpireAt = rec.typ(), rec.raw(), rec.expiry()
 	if place, ok := rec.objectPlace(); ok {
 		v.Object = db.objects.all[place]
 	} else {

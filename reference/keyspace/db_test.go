@@ -54,14 +54,14 @@ func TestOverwriteFromItself(t *testing.T) {
 }
 
 func TestSetOfOtherKindsPanics(t *testing.T) {
-	for kind, name := range map[Kind]string{None: "none", ListKind: "list", ZSetKind: "zset", 99: "unknown"} {
+	for typ, name := range map[Kind]string{None: "none", ListType: "list", ZSetType: "zset", 99: "unknown"} {
 		t.Run(name, func(t *testing.T) {
 			defer func() {
 				if got := fmt.Sprint(recover()); !strings.Contains(got, "kind "+name) {
 					t.Errorf("panic: %s", got)
 				}
 			}()
-			set(New(), "k", Value{Kind: kind})
+			set(New(), "k", Value{Kind: typ})
 		})
 	}
 }

@@ -98,8 +98,8 @@ func (h *Hash) At(place int) (field, value []byte) {
 	return e.key, e.value
 }
 
-// Kind returns HashKind.
-func (h *Hash) Kind() Kind { return HashKind }
+// Type implements Object.
+func (h *Hash) Type() Type { return HashType }
 
 // Encoding returns "listpack" while the limits were never exceeded, otherwise "hashtable". A listpack becomes
 // "listpackex" once a field has had an expiry.

@@ -28,8 +28,8 @@ type Limits struct {
 	ArraySlice, ArraySparseMax, ArraySparseMin int
 }
 
-// usual has Redis's defaults.
-var usual = Limits{HashEntries: 512, HashBytes: 64, Integers: 512, ZSetEntries: 128, ZSetBytes: 64, StreamEntries: 100,
+// defaultLimits has Redis's defaults.
+var defaultLimits = Limits{HashEntries: 512, HashBytes: 64, Integers: 512, ZSetEntries: 128, ZSetBytes: 64, StreamEntries: 100,
 	StreamBytes: 4096, ArraySlice: 4096, ArraySparseMax: 10, ArraySparseMin: 5}
 
 // SetLimits sets the limits for values that are added or grow from now on.
@@ -39,7 +39,7 @@ func (db *DB) SetLimits(l Limits) { db.limits = l }
 // DB.
 func (a *account) limits() *Limits {
 	if a.in == nil {
-		return &usual
+		return &defaultLimits
 	}
 	return a.in.limits
 }
@@ -48,7 +48,7 @@ func (a *account) limits() *Limits {
 func (a *account) fit(o Object, in *objects) {
 	isNew := a.in == nil
 	a.in = in
-	if isNew && *in.limits != usual {
+	if isNew && *in.limits != defaultLimits {
 		o.hold()
 	}
 }

@@ -25,7 +25,7 @@ func TestLimitsOfNewValues(t *testing.T) {
 		n      int
 		want   [3]string
 	}{
-		{usual, 600, [3]string{"hashtable", "hashtable", "skiplist"}},
+		{defaultLimits, 600, [3]string{"hashtable", "hashtable", "skiplist"}},
 		{wide, 600, [3]string{"listpack", "intset", "listpack"}},
 		{wide, 1001, [3]string{"hashtable", "hashtable", "skiplist"}},
 		{narrow, 3, [3]string{"listpack", "intset", "listpack"}},
@@ -66,7 +66,7 @@ func TestLimitsOfGrowingValues(t *testing.T) {
 	db := New()
 	h := NewHash()
 	db.Set(1, []byte("h"), ObjectValue(h))
-	limits := usual
+	limits := defaultLimits
 	limits.HashEntries = 2
 	db.SetLimits(limits)
 	for i := range 3 {
@@ -78,7 +78,7 @@ func TestLimitsOfGrowingValues(t *testing.T) {
 	if h.Encoding() != "hashtable" {
 		t.Fatalf("compact with %d fields", h.Len())
 	}
-	db.SetLimits(usual)
+	db.SetLimits(defaultLimits)
 	db.Set(1, []byte("h2"), ObjectValue(h))
 	db.Flush()
 	if h.Encoding() != "hashtable" {

@@ -186,8 +186,8 @@ func (l *List) Range(from, to int) iter.Seq[[]byte] {
 // All iterates over all elements. The list must not change meanwhile.
 func (l *List) All() iter.Seq[[]byte] { return l.Range(0, l.n) }
 
-// Kind returns ListKind.
-func (l *List) Kind() Kind { return ListKind }
+// Type implements Object.
+func (l *List) Type() Type { return ListType }
 
 // Encoding returns "listpack" while the limits allow it, otherwise "quicklist".
 func (l *List) Encoding() string {

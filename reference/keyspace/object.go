@@ -8,7 +8,9 @@ import "encoding/binary"
 // Objects copy their input. Their output may be a view, which stays valid when the object changes, because returned
 // bytes are never modified.
 type Object interface {
-	Kind() Kind
+	Type() Type
+	// Deprecated: Use Type.
+	Kind() Type
 	// Len returns the number of elements: fields of a Hash, entries of a Stream, values of an Array.
 	Len() int
 	// Encoding returns the encoding that Redis would use, as in OBJECT ENCODING.

@@ -183,7 +183,7 @@ func TestSetAgainstMap(t *testing.T) {
 					}
 				}
 			}
-			if integers := family == 0 && names < usual.Integers; (s.Encoding() == "intset") != integers {
+			if integers := family == 0 && names < defaultLimits.Integers; (s.Encoding() == "intset") != integers {
 				t.Errorf("%d names of family %d: %s", names, family, s.Encoding())
 			}
 			for member := range maps.Keys(model) {
@@ -234,7 +234,7 @@ func TestHashAgainstMap(t *testing.T) {
 			fields = append(fields, string(field))
 			size += len(field) + len(value) + entryBytes
 		}
-		if compact := h.Encoding() == "listpack"; compact != (names <= usual.HashEntries) {
+		if compact := h.Encoding() == "listpack"; compact != (names <= defaultLimits.HashEntries) {
 			t.Errorf("%d names: %s", names, h.Encoding())
 		} else if compact && !slices.Equal(fields, order) {
 			t.Errorf("fields %q, want %q", fields, order)
@@ -343,7 +343,7 @@ func TestZSetAgainstSlice(t *testing.T) {
 			t.Errorf("%d bytes on account, want %d", z.acc.bytes, size)
 		}
 		if want := map[bool]string{false: "listpack",
-			true: "skiplist"}[names > usual.ZSetEntries]; z.Encoding() != want {
+			true: "skiplist"}[names > defaultLimits.ZSetEntries]; z.Encoding() != want {
 			t.Errorf("%d names: %s", names, z.Encoding())
 		}
 	}
@@ -507,19 +507,19 @@ func TestCloneSharesNothing(t *testing.T) {
 		for _, o := range sampleOf(n) {
 			before := elementsOf(o)
 			c := o.Clone()
-			if elementsOf(c) != before || c.Kind() != o.Kind() || c.Len() != o.Len() || c.Encoding() != o.Encoding() ||
+			if elementsOf(c) != before || c.Type() != o.Type() || c.Len() != o.Len() || c.Encoding() != o.Encoding() ||
 				c.account().bytes != o.account().bytes {
-				t.Errorf("the copy of a %v is another", o.Kind())
+				t.Errorf("the copy of a %v is another", o.Type())
 			}
 			change(c)
 			if elementsOf(o) != before {
-				t.Errorf("a change of the copy changed a %v", o.Kind())
+				t.Errorf("a change of the copy changed a %v", o.Type())
 			}
 			copied := elementsOf(c)
 			change(o)
 			change(o)
 			if elementsOf(c) != copied {
-				t.Errorf("a change of a %v changed its copy", o.Kind())
+				t.Errorf("a change of a %v changed its copy", o.Type())
 			}
 		}
 	}
@@ -587,7 +587,7 @@ func TestObjectsInDB(t *testing.T) {
 		want := 0
 		for k, o := range model {
 			v, ok := db.Get(slot.Slot(k%3), key(k))
-			if !ok || v.Object != o || v.Kind != o.Kind() || v.Str != nil {
+			if !ok || v.Object != o || v.Kind != o.Type() || v.Str != nil {
 				t.Fatalf("step %d: key %d holds %v, want %v", step, k, v, o)
 			}
 			want += o.account().bytes + objectBytes

@@ -10,7 +10,7 @@ import (
 // changes. Elements that change before they were read are kept, so a write does little extra work.
 type Reading struct {
 	Key      []byte
-	Kind     Kind
+	Kind     Type
 	ExpireAt clock.Millis
 	Len      int // number of elements at the start
 	Done     int // number of elements that Next has returned
@@ -31,8 +31,8 @@ type elements interface {
 	leave()
 }
 
-// usualWhole is the size up to which a Snapshot reads a collection at once, in a fraction of a millisecond.
-const usualWhole = 64 << 10
+// defaultWhole is the size up to which a Snapshot reads a collection at once, in a fraction of a millisecond.
+const defaultWhole = 64 << 10
 
 // readInParts starts a Reading of a collection. It returns nil if the collection is small, or of a type that is read at
 // once.

@@ -11,7 +11,7 @@ import (
 // record is a key with its value, at the start of an allocation:
 //
 //	offset  bytes  content
-//	     0      1  kind in bits 0-3, bit 4: has an expiry, bit 5: wide lengths, bit 6: Raw
+//	     0      1  type in bits 0-3, bit 4: has an expiry, bit 5: wide lengths, bit 6: Raw
 //	     1      1  key length, unless wide
 //	     2      2  value length, unless wide
 //	     4      4  slot in bits 0-13; above them the second when it was last used, as many bits of it as there are
@@ -23,7 +23,7 @@ import (
 type record []byte
 
 const (
-	kindMask     = 1<<4 - 1
+	typeMask     = 1<<4 - 1
 	flagExpiring = 1 << 4
 	flagWide     = 1 << 5
 	flagRaw      = 1 << 6
@@ -118,11 +118,11 @@ func (r record) key() []byte {
 	return r[start:end:end]
 }
 
-func (r record) kind() Kind { return Kind(r[0] & kindMask) }
-func (r record) raw() bool  { return r[0]&flagRaw != 0 }
+func (r record) typ() Type { return Type(r[0] & typeMask) }
+func (r record) raw() bool { return r[0]&flagRaw != 0 }
 
 func (r record) value() Value {
-	return Value{Kind: r.kind(), Str: r.str(), Raw: r.raw(), ExpireAt: r.expiry()}
+	return Value{Kind: r.typ(), Str: r.str(), Raw: r.raw(), ExpireAt: r.expiry()}
 }
 
 // str returns the string, or the position of an object.
@@ -147,7 +147,7 @@ const objectPlaceBytes = 4
 
 // objectPlace returns the position of the record's object, if it has one.
 func (r record) objectPlace() (place uint32, ok bool) {
-	if r.kind() == String {
+	if r.typ() == String {
 		return 0, false
 	}
 	_, end := r.keyBounds()

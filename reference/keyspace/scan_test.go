@@ -90,7 +90,7 @@ func TestScanGuarantee(t *testing.T) {
 		seed := rand.Uint64()
 		r := rand.New(rand.NewPCG(seed, 0))
 		tags := 1 + r.IntN(1<<r.IntN(10))
-		key := func(kind string, i int) string { return fmt.Sprintf("{%d}%s%d", i%tags, kind, i) }
+		key := func(typ string, i int) string { return fmt.Sprintf("{%d}%s%d", i%tags, typ, i) }
 		db := NewSeeded(seed)
 		const present, passing = 200, 3000
 		for i := range present {

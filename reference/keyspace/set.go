@@ -94,8 +94,8 @@ func (s *Set) Pop(r *rand.Rand) []byte {
 	return member
 }
 
-// Kind returns SetKind.
-func (s *Set) Kind() Kind { return SetKind }
+// Type implements Object.
+func (s *Set) Type() Type { return SetType }
 
 // Encoding returns "intset" while all members were integers, and not many; otherwise "listpack" while the limits for it
 // were never exceeded; otherwise "hashtable".

@@ -52,7 +52,7 @@ func TestSnapshotIsOfOneMoment(t *testing.T) {
 				list.PushBack(key)
 				db.Set(at, key, ObjectValue(list))
 			case n < 700:
-				if v, ok := db.Get(at, key); ok && v.Kind == ListKind {
+				if v, ok := db.Get(at, key); ok && v.Kind == ListType {
 					db.Changing(at)
 					v.Object.(*List).PushBack([]byte("more"))
 				}

@@ -281,8 +281,8 @@ func (s *Stream) NodeIDs() iter.Seq[StreamID] {
 	}
 }
 
-// Kind returns StreamKind.
-func (s *Stream) Kind() Kind { return StreamKind }
+// Type implements Object.
+func (s *Stream) Type() Type { return StreamType }
 
 // Encoding is "stream".
 func (s *Stream) Encoding() string { return "stream" }

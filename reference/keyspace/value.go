@@ -2,34 +2,34 @@ package keyspace
 
 import "github.com/clusterspec/clusterspec/reference/clock"
 
-// Kind is the type of a value, as in TYPE. The zero value means that the key does not exist.
-type Kind uint8
+// Type is the type of a value, as in TYPE. The zero value means that the key does not exist.
+type Type uint8
 
-// The types of values. Those with a Go type of their own have its name.
+// The types of values.
 const (
-	None Kind = iota
+	None Type = iota
 	String
-	ListKind
-	SetKind
-	HashKind
-	ZSetKind
-	StreamKind
-	ArrayKind
-	VectorSetKind
+	ListType
+	SetType
+	HashType
+	ZSetType
+	StreamType
+	ArrayType
+	VectorSetType
 )
 
 // String returns the reply of TYPE.
-func (k Kind) String() string {
+func (t Type) String() string {
 	names := [...]string{"none", "string", "list", "set", "hash", "zset", "stream", "array", "vectorset"}
-	if int(k) < len(names) {
-		return names[k]
+	if int(t) < len(names) {
+		return names[t]
 	}
 	return "unknown"
 }
 
 // Value is the value of a key.
 type Value struct {
-	Kind Kind
+	Kind Type
 	// Raw is set after a part of a String was changed: OBJECT ENCODING then returns "raw", whatever its length.
 	Raw bool
 	// Str has the bytes of a String. From a DB, it is a view: valid until the next write to that DB, and read-only.
@@ -41,7 +41,7 @@ type Value struct {
 }
 
 // ObjectValue returns a value for o without an expiry.
-func ObjectValue(o Object) Value { return Value{Kind: o.Kind(), Object: o} }
+func ObjectValue(o Object) Value { return Value{Kind: o.Type(), Object: o} }
 
 // Clone returns an independent copy.
 func (v Value) Clone() Value {

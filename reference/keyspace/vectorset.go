@@ -337,8 +337,8 @@ func (s *VectorSet) Restore(nodes []VectorNode) error {
 // Len is the number of elements.
 func (s *VectorSet) Len() int { return len(s.places) }
 
-// Kind returns VectorSetKind.
-func (s *VectorSet) Kind() Kind { return VectorSetKind }
+// Type implements Object.
+func (s *VectorSet) Type() Type { return VectorSetType }
 
 // Encoding returns "raw", as for all values of Redis modules.
 func (s *VectorSet) Encoding() string { return "raw" }

@@ -184,8 +184,8 @@ func (z *ZSet) At(place int) (member []byte, score float64) {
 	return e.key, e.value
 }
 
-// Kind returns ZSetKind.
-func (z *ZSet) Kind() Kind { return ZSetKind }
+// Type implements Object.
+func (z *ZSet) Type() Type { return ZSetType }
 
 // Encoding returns "listpack" while the limits were never exceeded, otherwise "skiplist".
 func (z *ZSet) Encoding() string {

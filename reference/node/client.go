@@ -152,7 +152,7 @@ func (n *Node) executeOne(c *Conn, r *command.Request) (used int) {
 	c.setAside()
 	if n.clientMemory.limit > 0 && !c.client.closing && !c.gone() && n.overLimit(c) {
 		c.client.closing = true
-		n.hangUpSlow(c) // at once, so that its replies do not cost other clients their connections
+		n.closeSlowClient(c) // at once, so that its replies do not cost other clients their connections
 	}
 	return used
 }
@@ -275,7 +275,7 @@ func (n *Node) checkClients() {
 	for _, c := range n.clientList() {
 		switch {
 		case n.overLimit(c):
-			n.hangUpSlow(c)
+			n.closeSlowClient(c)
 		case n.limits.idleMillis > 0 && n.idleFor(c) > n.limits.idleMillis:
 			n.log(Verbose, "closing idle client %s", c.Session.Addr)
 			n.hangUp(c)
@@ -294,8 +294,8 @@ func (n *Node) idleFor(c *Conn) clock.Millis {
 	return n.now.Mono - c.client.activeAt
 }
 
-// hangUpSlow closes a client with too many unread replies.
-func (n *Node) hangUpSlow(c *Conn) {
+// closeSlowClient closes a client with too many unread replies.
+func (n *Node) closeSlowClient(c *Conn) {
 	n.log(Warning, "closing client %s: it has left %d bytes unread", c.Session.Addr, c.unwritten())
 	n.engine.Traffic.LongReplies++
 	n.hangUp(c)

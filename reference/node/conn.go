@@ -9,7 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
-// Kind says what is at the other end of a Conn.
+// Kind is the type of a connection.
 type Kind uint8
 
 const (
@@ -27,7 +27,7 @@ const (
 	Peer
 )
 
-// Conn is a connection as the node sees it. The shell owns the socket and may store it in Shell; everything else
+// Conn is a connection as the node sees it. The driver owns the socket and may store it in Shell; everything else
 // belongs to the node.
 type Conn struct {
 	Kind   Kind
@@ -38,12 +38,12 @@ type Conn struct {
 	Addr string
 	// CloseAfterWrite, for a Conn in Effects.Close, means that Out has to be written first.
 	CloseAfterWrite bool
-	// ReadAt is when the shell should read on (mono); 0: at once. A shell may ignore it: only tests of slow replicas
+	// ReadAt is when the driver should read on (mono); 0: at once. A driver may ignore it: only tests of slow replicas
 	// need it.
 	ReadAt clock.Millis
-	// Descriptor is the file descriptor, for CLIENT LIST; the shell sets it if known.
+	// Descriptor is the file descriptor, for CLIENT LIST; the driver sets it if known.
 	Descriptor int
-	// Shell is for the shell's own use.
+	// Shell is for the driver's own use.
 	Shell any
 
 	// Session is set for the kinds Client and Peer. Its Reply.Buf is the last part to be written.
@@ -78,7 +78,7 @@ type clientState struct {
 	isLink      bool         // it is a replica, and that was logged
 }
 
-// Out is the next data to be written, valid until the next call to the node. The shell writes from its start and calls
+// Out is the next data to be written, valid until the next call to the node. The driver writes from its start and calls
 // Wrote. Once all of it is written, Out may return more.
 func (c *Conn) Out() []byte {
 	switch {

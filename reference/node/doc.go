@@ -4,8 +4,8 @@
 //
 // # The driver
 //
-// A driver (reference/server, or a simulator) owns the sockets, timers and files; it is also called the shell. It calls
-// these methods from one goroutine:
+// A driver (reference/server, or a simulator) owns the sockets, timers and files. It calls these methods from one
+// goroutine:
 //
 //   - Accept for every accepted connection (Kind Client or BusIn), and Connected for every successful dial;
 //   - Receive with the bytes received on a Conn, which are only read during the call;
@@ -17,7 +17,7 @@
 //  0. If Effects.Sleep is set, block for that time.
 //  1. If Effects.Save is set, write nodes.conf (atomically, and with fsync if Sync is set) before sending anything, and
 //     call Saved with the result. If that failed, drop the rest of these Effects, call Turn again, and carry out what
-//     that returns: it ends the node if others rely on the state, since a vote that is not on disk must not be cast.
+//     that returns: it ends the node if the cluster machine asked for the save, as an unsaved vote must not be cast.
 //  2. If Effects.Append is set, append its Data to the append-only file, fsync the whole file if Sync is set, and call
 //     Appended with the result. If that succeeded and there is a Switch, make it and call FilesSwitched; a Switch with
 //     First comes before the data. If one of the two methods returns an Exit, do that and nothing else: with
@@ -37,7 +37,8 @@
 // # Files
 //
 // The inputs are in node.go. client.go passes requests to the command engine, and link.go frames to the cluster
-// machine, whose requests machine.go carries out. upstream.go and stream.go are the replica's side of replication; the
-// primary's side is in the engine. loading.go loads a snapshot and replay.go an append-only file, migrations.go
-// carries out MIGRATE, and role.go changes between primary and replica. turn.go collects what has to be done.
+// machine, whose requests machine.go carries out. upstream.go (the link), sync.go (the snapshot) and stream.go (the
+// commands) are the replica's side of replication; the primary's side is in the engine. loading.go loads a snapshot and
+// replay.go an append-only file, migrations.go carries out MIGRATE, and role.go changes between primary and replica.
+// turn.go collects what has to be done.
 package node

@@ -33,7 +33,7 @@ func (n *Node) applyEffect(e cluster.Effect) {
 			n.hangUp(c)
 		}
 	case cluster.Save:
-		n.turn.save, n.turn.promised = true, true
+		n.turn.save, n.turn.machineSave = true, true
 		n.turn.sync = n.turn.sync || e.Sync
 	case cluster.Follow:
 		n.becomeReplica()

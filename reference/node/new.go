@@ -27,7 +27,7 @@ type Config struct {
 	// AppendOnly opens the append-only file, and reads its data if load is set, which replace the Dump if appendonly is
 	// yes. It returns nil if there is no such file. AppendOnly is nil if there is no disk.
 	AppendOnly func(load bool) (*aof.Folder, error)
-	// Port and BusPort are the ports on which the shell listens.
+	// Port and BusPort are the ports on which the driver listens.
 	Port, BusPort uint16
 	// TLSPort is the port for TLS clients; 0: none.
 	TLSPort uint16

@@ -78,16 +78,16 @@ func (n *Node) Connected(now clock.Instant, c *Conn, local, remote netip.AddrPor
 	}
 }
 
-// Room returns a buffer into which the shell should read the next data of c, to pass them to Receive at once. It is
-// usual, unless a long argument is being received or likely to come, which then does not have to be copied.
-func (n *Node) Room(c *Conn, usual []byte) []byte {
-	if n.ReceivesLong(c, len(usual)) {
+// Room returns the buffer for the next read from c, which the driver must pass to Receive at once. It is shared, or the
+// client's own buffer if a long argument is expected, which then does not have to be copied.
+func (n *Node) Room(c *Conn, shared []byte) []byte {
+	if n.ReceivesLong(c, len(shared)) {
 		return c.in.room(c.expected(c.in.len()) + 1) // a full buffer would mean that more has arrived
 	}
-	if last := c.client.lastBytes; last > len(usual) && last < sharedBytesMax && c.in.len() == 0 {
+	if last := c.client.lastBytes; last > len(shared) && last < sharedBytesMax && c.in.len() == 0 {
 		return n.spares.shared(last + last/8)
 	}
-	return usual
+	return shared
 }
 
 // ReceivesLong reports whether much of a long argument is missing, compared with a buffer of a size.

@@ -49,8 +49,8 @@ func parserLimits(options *config.Config) resp.Limits {
 	return l
 }
 
-// notings are the events that the cluster machine notes, by loglevel.
-var notings = map[string]cluster.Noting{"debug": cluster.NoteFrames, "verbose": cluster.NoteReports}
+// notingByLevel are the events that the cluster machine notes, by loglevel.
+var notingByLevel = map[string]cluster.Noting{"debug": cluster.NoteFrames, "verbose": cluster.NoteReports}
 
 // clusterOptions returns the options of the cluster machine.
 func clusterOptions(o *config.Config) cluster.Options {
@@ -85,6 +85,6 @@ func clusterOptions(o *config.Config) cluster.Options {
 		CountsNodes:       command.CountsNodes(o),
 		GossipPercent:     int(o.Int("cluster-message-gossip-perc")),
 		LostIsFailed:      command.LostIsFailed(o),
-		Noting:            notings[o.String("loglevel")],
+		Noting:            notingByLevel[o.String("loglevel")],
 	}
 }

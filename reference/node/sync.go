@@ -83,7 +83,7 @@ func (u *upstream) load(file []byte) error {
 		n.engine.Flush()
 		return err
 	}
-	u.empty, u.trouble, u.upSince = false, "", n.now.Mono
+	u.empty, u.closeReason, u.upSince = false, "", n.now.Mono
 	n.source.Adopt(u.id, u.offset)
 	n.engine.CountLoaded(l.keys, 0)
 	n.log(Notice, "MASTER <-> REPLICA sync: Finished with success, keys loaded: %d", n.engine.Keys())
@@ -92,7 +92,7 @@ func (u *upstream) load(file []byte) error {
 
 // Continue continues after a partial resynchronization. Our own replicas have to learn a new replication id.
 func (u *upstream) Continue(id replication.ID) {
-	u.trouble = ""
+	u.closeReason = ""
 	defer u.tookOver()
 	old := u.n.source.ID()
 	if !u.n.engine.Defects.Has(defect.ContinueKeepsID) {

@@ -15,7 +15,7 @@ type turn struct {
 	closing     []*Conn // clients to be closed
 	saving      []*command.Session
 	save, sync  bool
-	promised    bool   // the state to be saved has been promised to other nodes, such as a vote
+	machineSave bool   // the cluster machine asked for the save, not only a client with CLUSTER SAVECONFIG
 	content     []byte // of the last Save
 	streamEnd   int64  // offset up to which the stream may be sent before the next Turn
 }
@@ -65,7 +65,7 @@ func (n *Node) checkOutputs() {
 		switch {
 		case c.gone():
 		case c.Kind == Client && n.overLimit(c):
-			n.hangUpSlow(c)
+			n.closeSlowClient(c)
 		default:
 			n.countClient(c)
 		}
@@ -144,12 +144,13 @@ func (n *Node) deadline() clock.Millis {
 }
 
 // Saved reports the result of Effects.Save. If it failed, the driver drops the rest of those Effects, and the next Turn
-// returns what it may still do. A node that has promised something ends: others must not rely on what it may forget.
-// With cluster-config-save-behavior best-effort it goes on, and saves again with the next change.
+// returns what it may still do. If the cluster machine asked for the save, the node exits: others must not rely on
+// state that it may forget, such as a vote. With cluster-config-save-behavior best-effort it continues, and saves again
+// with the next change.
 func (n *Node) Saved(now clock.Instant, err error) {
 	n.begin(now)
-	saving, promised := n.turn.saving, n.turn.promised
-	n.turn.saving, n.turn.promised = nil, false
+	saving, machineSave := n.turn.saving, n.turn.machineSave
+	n.turn.saving, n.turn.machineSave = nil, false
 	for _, s := range saving {
 		if n.clients[s] != nil {
 			n.engine.ConfigSaved(s, err)
@@ -157,7 +158,7 @@ func (n *Node) Saved(now clock.Instant, err error) {
 	}
 	switch {
 	case err == nil:
-	case promised && n.engine.Config.String("cluster-config-save-behavior") != "best-effort":
+	case machineSave && n.engine.Config.String("cluster-config-save-behavior") != "best-effort":
 		n.exit(1, fmt.Sprintf("cannot save the cluster configuration: %v", err))
 	default:
 		n.repeat(&n.turn.given)

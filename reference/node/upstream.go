@@ -45,9 +45,9 @@ type upstream struct {
 
 	arriving arrival // the snapshot that is being received
 
-	trouble string       // why we closed the last link; empty once there is a new one
-	pause   clock.Millis // until the next attempt after a failed command; 0: none has failed
-	upSince clock.Millis // time of the last full synchronization (mono)
+	closeReason string       // why we closed the last link; empty once there is a new one
+	pause       clock.Millis // until the next attempt after a failed command; 0: none has failed
+	upSince     clock.Millis // time of the last full synchronization (mono)
 }
 
 const (
@@ -72,7 +72,7 @@ func (u *upstream) activate() { u.active, u.downSince = true, longAgo }
 func (u *upstream) deactivate() {
 	u.disconnect()
 	u.active, u.addr, u.shown = false, "", ""
-	u.trouble, u.pause, u.takesOver, u.otherShard = "", 0, false, false
+	u.closeReason, u.pause, u.takesOver, u.otherShard = "", 0, false, false
 }
 
 // follow sets the primary, or its new address. The next tick connects to it.
@@ -224,7 +224,7 @@ func (u *upstream) fail(err error) {
 		mark = "== CRITICAL == " // a mark that people search logs for: our data differ from the primary's
 	}
 	u.n.log(Warning, "%sclosing the link to the primary at %s: %v", mark, u.addr, err)
-	u.trouble = err.Error()
+	u.closeReason = err.Error()
 	u.disconnect()
 	u.retryAt = u.n.now.Mono + retryMillis
 	if errors.Is(err, errRefused) {
@@ -291,7 +291,7 @@ func (u *upstream) streaming() bool {
 	return u.sink != nil && u.slow == nil && u.sink.State() == replication.Connected
 }
 
-// linkState returns what the cluster machine needs to judge the age of our data.
+// linkState returns what the cluster machine needs to check the age of our data.
 func (u *upstream) linkState() (up bool, since clock.Millis) {
 	if u.streaming() {
 		return true, u.sink.LastIO()
@@ -304,7 +304,7 @@ func (u *upstream) linkState() (up bool, since clock.Millis) {
 
 // describe returns the fields for ROLE and INFO.
 func (u *upstream) describe() command.PrimaryLink {
-	link := command.PrimaryLink{Addr: u.shown, State: "connect", DownSince: u.downSince, Error: u.trouble}
+	link := command.PrimaryLink{Addr: u.shown, State: "connect", DownSince: u.downSince, Error: u.closeReason}
 	if u.conn != nil {
 		link.State = replication.Connecting.String()
 	}

@@ -40,7 +40,7 @@ type Node struct {
 	Nodename string
 
 	// TLSPort or TCPPort is the other client port, depending on Port; 0: none. The flags say which of them the file
-	// contains. A file of 7.0 has neither: only the configuration tells what Port is.
+	// contains. A file of 7.0 has neither: only the configuration shows what Port is.
 	TLSPort, TCPPort       uint16
 	HasTLSPort, HasTCPPort bool
 

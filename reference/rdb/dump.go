@@ -85,16 +85,16 @@ func readDump(payload []byte, summed bool) (keyspace.Value, error) {
 		return keyspace.Value{}, err
 	}
 	in := input{b: body, family: familyOf(version)}
-	kind, err := in.oneByte()
-	if err == nil && kind == opKeyMeta {
+	typ, err := in.oneByte()
+	if err == nil && typ == opKeyMeta {
 		if err = in.skipKeyMeta(); err == nil {
-			kind, err = in.oneByte()
+			typ, err = in.oneByte()
 		}
 	}
 	if err != nil {
 		return keyspace.Value{}, err
 	}
-	return in.value(kind)
+	return in.value(typ)
 }
 
 // unsummedSince is the version from which on payloads may have no checksum.

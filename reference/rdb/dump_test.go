@@ -123,13 +123,13 @@ func show(v keyspace.Value) string {
 
 // TestOtherTypes: unsupported types are detected.
 func TestOtherTypes(t *testing.T) {
-	for kind, name := range map[byte]string{7: "value of an unknown module", 29: "rate limiter", 200: "unknown",
+	for typ, name := range map[byte]string{7: "value of an unknown module", 29: "rate limiter", 200: "unknown",
 		8: "unknown"} {
-		_, err := ParseDump(sealed([]byte{kind, 0}))
+		_, err := ParseDump(sealed([]byte{typ, 0}))
 		var unsupported *UnsupportedError
 		if !errors.As(err, &unsupported) || !errors.Is(err, ErrFormat) ||
-			!strings.Contains(err.Error(), fmt.Sprintf("type %d (%s)", kind, name)) {
-			t.Errorf("%d: %v", kind, err)
+			!strings.Contains(err.Error(), fmt.Sprintf("type %d (%s)", typ, name)) {
+			t.Errorf("%d: %v", typ, err)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func versionFor(v keyspace.Value, reader Family) uint16 {
 		return versionProducers
 	}
 	switch {
-	case v.Kind == keyspace.ArrayKind:
+	case v.Kind == keyspace.ArrayType:
 		return versionArrays
 	case !hasFieldExpiry(v):
 		return Version

@@ -89,16 +89,16 @@ func (s *expiringSink) finish() (keyspace.Object, error) {
 }
 
 // expiringFields decodes the fields of a hash in any of these encodings.
-func (in *input) expiringFields(kind byte, to *expiringSink) error {
+func (in *input) expiringFields(typ byte, to *expiringSink) error {
 	first := uint64(0)
-	if kind == typeHashExpiring || kind == typeListpackExpiring {
+	if typ == typeHashExpiring || typ == typeListpackExpiring {
 		b, err := in.take(8)
 		if err != nil {
 			return err
 		}
 		first = binary.LittleEndian.Uint64(b)
 	}
-	if kind == typeListpackPlanned || kind == typeListpackExpiring {
+	if typ == typeListpackPlanned || typ == typeListpackExpiring {
 		return in.packed(unpackListpack, to)
 	}
 	if first > fieldExpiryMax {
@@ -109,7 +109,7 @@ func (in *input) expiringFields(kind byte, to *expiringSink) error {
 		return err
 	}
 	for range n {
-		if err := in.expiringField(kind, first, to); err != nil {
+		if err := in.expiringField(typ, first, to); err != nil {
 			return err
 		}
 	}
@@ -117,14 +117,14 @@ func (in *input) expiringFields(kind byte, to *expiringSink) error {
 }
 
 // expiringField decodes a field with its value and expiry.
-func (in *input) expiringField(kind byte, first uint64, to *expiringSink) error {
+func (in *input) expiringField(typ byte, first uint64, to *expiringSink) error {
 	f := fields{input: in}
 	at := uint64(0)
 	if in.family != Valkey {
 		if at = f.number(); at > fieldExpiryMax {
 			return in.errorf("%v", errFieldExpiry)
 		}
-		if kind == typeHashExpiring && at != 0 {
+		if typ == typeHashExpiring && at != 0 {
 			at += first - 1
 		}
 	}

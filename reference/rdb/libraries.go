@@ -27,7 +27,7 @@ func ParseLibraries(payload []byte) (sources [][]byte, err error) {
 		return nil, err
 	}
 	for in := (input{b: body}); in.at < len(in.b); {
-		if kind, _ := in.oneByte(); kind != opFunction {
+		if typ, _ := in.oneByte(); typ != opFunction {
 			return nil, errNoLibrary
 		}
 		source, err := in.text()

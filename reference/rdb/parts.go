@@ -25,9 +25,9 @@ func (w *Writer) Part(r *keyspace.Reading, enough func() bool) (complete bool) {
 		e := r.Next()
 		w.buf = appendText(w.buf, e.Text, pack)
 		switch r.Kind {
-		case keyspace.HashKind:
+		case keyspace.HashType:
 			w.buf = appendText(w.buf, e.Value, pack)
-		case keyspace.ZSetKind:
+		case keyspace.ZSetType:
 			w.buf = binary.LittleEndian.AppendUint64(w.buf, math.Float64bits(e.Score))
 		}
 		if enough() {
@@ -38,13 +38,13 @@ func (w *Writer) Part(r *keyspace.Reading, enough func() bool) (complete bool) {
 }
 
 // partType returns the type of a collection that is written element by element.
-func partType(kind keyspace.Kind) byte {
-	switch kind {
-	case keyspace.ListKind:
+func partType(typ keyspace.Type) byte {
+	switch typ {
+	case keyspace.ListType:
 		return typeList
-	case keyspace.SetKind:
+	case keyspace.SetType:
 		return typeSet
-	case keyspace.HashKind:
+	case keyspace.HashType:
 		return typeHash
 	}
 	return typeZSet

@@ -266,18 +266,18 @@ func (r *Reader) expiry(op byte) error {
 }
 
 // key decodes a key after its type.
-func (r *Reader) key(kind byte) error {
+func (r *Reader) key(typ byte) error {
 	offset := r.at - 1
 	key, err := r.text()
 	if err != nil {
 		return err
 	}
-	v, err := r.value(kind)
+	v, err := r.value(typ)
 	v.ExpireAt, r.expireAt = r.expireAt, 0
 	var unsupported *UnsupportedError
 	switch {
 	case errors.As(err, &unsupported):
-		return &UnsupportedError{Type: kind, Key: key, Offset: offset}
+		return &UnsupportedError{Type: typ, Key: key, Offset: offset}
 	case err == errEmpty:
 		if v, ok := r.visitor.(EmptyVisitor); ok {
 			v.Empty(key)
@@ -330,11 +330,11 @@ func (in *input) skipModule() error {
 // skipModuleData skips items up to the end mark.
 func (in *input) skipModuleData() error {
 	for {
-		kind, err := in.number()
+		typ, err := in.number()
 		if err != nil {
 			return err
 		}
-		switch kind {
+		switch typ {
 		case moduleEnd:
 			return nil
 		case moduleSigned, moduleUnsigned:
@@ -346,7 +346,7 @@ func (in *input) skipModuleData() error {
 		case moduleText:
 			_, err = in.text()
 		default:
-			err = in.errorf("the unknown part %d in the data of a module", kind)
+			err = in.errorf("the unknown part %d in the data of a module", typ)
 		}
 		if err != nil {
 			return err

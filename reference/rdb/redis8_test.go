@@ -113,7 +113,7 @@ func FuzzRedis8(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		v, err := ParseDump(sealed(body))
-		if err != nil || v.Kind != keyspace.ArrayKind && v.Kind != keyspace.VectorSetKind {
+		if err != nil || v.Kind != keyspace.ArrayType && v.Kind != keyspace.VectorSetType {
 			return
 		}
 		if again, err := ParseDump(AppendDump(nil, v)); err != nil || showRedis8(again) != showRedis8(v) {

@@ -19,7 +19,7 @@ func streamType(s *keyspace.Stream, reader Family) byte {
 }
 
 // appendStream appends a stream as one of these types. Only the newer one has the active time of consumers.
-func appendStream(dst []byte, s *keyspace.Stream, kind byte, pack *packer) []byte {
+func appendStream(dst []byte, s *keyspace.Stream, typ byte, pack *packer) []byte {
 	dst = appendLength(dst, uint64(s.Nodes()))
 	for first, listpack := range s.Packed() {
 		dst = first.AppendBytes(appendLength(dst, keyspace.StreamIDBytes))
@@ -32,9 +32,9 @@ func appendStream(dst []byte, s *keyspace.Stream, kind byte, pack *packer) []byt
 	dst = appendLength(dst, s.Added)
 	dst = appendLength(dst, uint64(len(s.Groups())))
 	for _, g := range s.Groups() {
-		dst = appendGroup(dst, g, kind, pack)
+		dst = appendGroup(dst, g, typ, pack)
 	}
-	if kind >= typeStream4 {
+	if typ >= typeStream4 {
 		dst = appendProducers(dst, s, pack)
 	}
 	return dst
@@ -45,7 +45,7 @@ func appendStreamID(dst []byte, id keyspace.StreamID) []byte {
 }
 
 // appendGroup appends a group: its pending entries, and the consumers with the IDs of theirs.
-func appendGroup(dst []byte, g *keyspace.StreamGroup, kind byte, pack *packer) []byte {
+func appendGroup(dst []byte, g *keyspace.StreamGroup, typ byte, pack *packer) []byte {
 	dst = appendStreamID(appendText(dst, g.Name, pack), g.LastID)
 	dst = appendLength(dst, uint64(g.Read))
 	dst = appendLength(dst, uint64(g.LenPending()))
@@ -56,7 +56,7 @@ func appendGroup(dst []byte, g *keyspace.StreamGroup, kind byte, pack *packer) [
 	dst = appendLength(dst, uint64(len(g.Consumers())))
 	for _, c := range g.Consumers() {
 		dst = binary.LittleEndian.AppendUint64(appendText(dst, c.Name, pack), uint64(c.Seen))
-		if kind >= typeStream3 {
+		if typ >= typeStream3 {
 			dst = binary.LittleEndian.AppendUint64(dst, uint64(c.Active))
 		}
 		dst = appendLength(dst, uint64(c.LenPending()))
@@ -120,7 +120,7 @@ func (f *fields) fail(problem string) {
 }
 
 // stream decodes a stream of any type.
-func (in *input) stream(kind byte) (*keyspace.Stream, error) {
+func (in *input) stream(typ byte) (*keyspace.Stream, error) {
 	f := fields{input: in}
 	s := keyspace.NewStream()
 	for nodes := f.number(); nodes > 0 && f.err == nil; nodes-- {
@@ -138,14 +138,14 @@ func (in *input) stream(kind byte) (*keyspace.Stream, error) {
 	if s.LastID.Before(last) {
 		s.LastID = last
 	}
-	if kind >= typeStream2 {
+	if typ >= typeStream2 {
 		f.id() // the ID of the first entry, which is known
 		s.DeletedID, s.Added = f.id(), f.number()
 	}
 	for groups := f.number(); groups > 0 && f.err == nil; groups-- {
-		f.group(s, kind)
+		f.group(s, typ)
 	}
-	if kind >= typeStream4 {
+	if typ >= typeStream4 {
 		f.producers(s)
 	}
 	return s, f.err
@@ -160,10 +160,10 @@ type delivered struct {
 }
 
 // group decodes a consumer group.
-func (f *fields) group(s *keyspace.Stream, kind byte) {
+func (f *fields) group(s *keyspace.Stream, typ byte) {
 	name, last := f.text(), f.id()
 	read := s.ReadBy(last)
-	if kind >= typeStream2 {
+	if typ >= typeStream2 {
 		read = int64(f.number())
 	}
 	var pending []delivered
@@ -184,10 +184,10 @@ func (f *fields) group(s *keyspace.Stream, kind byte) {
 	}
 	left := len(pending)
 	for consumers := f.number(); consumers > 0 && f.err == nil; consumers-- {
-		left -= f.consumer(g, kind, pending)
+		left -= f.consumer(g, typ, pending)
 	}
-	if kind >= typeStream5 {
-		left -= f.givenBack(g, pending)
+	if typ >= typeStream5 {
+		left -= f.unownedEntries(g, pending)
 	}
 	if left > 0 {
 		f.fail("a pending entry has no consumer")
@@ -195,10 +195,10 @@ func (f *fields) group(s *keyspace.Stream, kind byte) {
 }
 
 // consumer decodes a consumer and returns the number of its pending entries.
-func (f *fields) consumer(g *keyspace.StreamGroup, kind byte, pending []delivered) (own int) {
+func (f *fields) consumer(g *keyspace.StreamGroup, typ byte, pending []delivered) (own int) {
 	name, seen := f.text(), f.millis()
 	active := seen // an estimate for older types
-	if kind >= typeStream3 {
+	if typ >= typeStream3 {
 		active = f.millis()
 	}
 	if f.err != nil {
@@ -213,9 +213,9 @@ func (f *fields) consumer(g *keyspace.StreamGroup, kind byte, pending []delivere
 	return f.assign(g, c, pending)
 }
 
-// givenBack decodes the pending entries without a consumer (XNACK). They are assigned to a nameless consumer, as
+// unownedEntries decodes the pending entries without a consumer (XNACK). They are assigned to a nameless consumer, as
 // XPENDING shows them.
-func (f *fields) givenBack(g *keyspace.StreamGroup, pending []delivered) (own int) {
+func (f *fields) unownedEntries(g *keyspace.StreamGroup, pending []delivered) (own int) {
 	nobody, isNew := g.Consumer(nil), false
 	if nobody == nil {
 		nobody, isNew = g.AddConsumer(nil, 0), true

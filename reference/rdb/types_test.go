@@ -147,7 +147,7 @@ func packedSamples() map[string][]byte {
 	for i, text := range few {
 		scored = append(scored, text, []string{"1", "-7", "200000", "1.5", "inf", "-inf", "1e-9", "12"}[i%8])
 	}
-	zipped := func(kind byte, elements ...string) []byte { return appendText([]byte{kind}, ziplistOf(elements), nil) }
+	zipped := func(typ byte, elements ...string) []byte { return appendText([]byte{typ}, ziplistOf(elements), nil) }
 	quicklist := appendLength([]byte{typeListInZiplists}, 3)
 	for _, part := range [][]string{few[:5], few[5:6], texts} {
 		quicklist = appendText(quicklist, ziplistOf(part), nil)

@@ -75,14 +75,14 @@ func (e *UnsupportedError) Unwrap() error { return ErrFormat }
 var errEmpty = errors.New("serialized data: a value without elements")
 
 // value decodes a value of a type. Only lists may have duplicate elements.
-func (in *input) value(kind byte) (keyspace.Value, error) {
+func (in *input) value(typ byte) (keyspace.Value, error) {
 	var to sink
-	switch kind {
+	switch typ {
 	case typeString:
 		text, err := in.text()
 		return keyspace.Value{Kind: keyspace.String, Str: text}, err
 	case typeStream, typeStream2, typeStream3, typeStream4, typeStream5:
-		s, err := in.stream(kind)
+		s, err := in.stream(typ)
 		if err != nil {
 			return keyspace.Value{}, err
 		}
@@ -90,7 +90,7 @@ func (in *input) value(kind byte) (keyspace.Value, error) {
 	case typeModule:
 		start := in.at
 		if id, err := in.number(); err != nil || id != vectorSetID {
-			return keyspace.Value{}, &UnsupportedError{Type: kind, Offset: start - 1}
+			return keyspace.Value{}, &UnsupportedError{Type: typ, Offset: start - 1}
 		}
 		s, err := in.vectorSet()
 		switch {
@@ -117,9 +117,9 @@ func (in *input) value(kind byte) (keyspace.Value, error) {
 	case typeZSetText, typeZSet, typeZSetInZiplist, typeZSetInListpack:
 		to = &zsetSink{zset: keyspace.NewZSet()}
 	default:
-		return keyspace.Value{}, &UnsupportedError{Type: kind, Offset: in.at - 1}
+		return keyspace.Value{}, &UnsupportedError{Type: typ, Offset: in.at - 1}
 	}
-	if err := in.elements(kind, to); err != nil {
+	if err := in.elements(typ, to); err != nil {
 		return keyspace.Value{}, err
 	}
 	o, err := to.finish()
@@ -133,24 +133,24 @@ func (in *input) value(kind byte) (keyspace.Value, error) {
 }
 
 // elements decodes the elements of a collection.
-func (in *input) elements(kind byte, to sink) error {
-	switch kind {
+func (in *input) elements(typ byte, to sink) error {
+	switch typ {
 	case typeList, typeSet:
 		return in.texts(1, to)
 	case typeHash:
 		return in.texts(2, to)
 	case typeHashPlanned, typeListpackPlanned, typeHashExpiring, typeListpackExpiring:
-		return in.expiringFields(kind, to.(*expiringSink))
+		return in.expiringFields(typ, to.(*expiringSink))
 	case typeZSetText, typeZSet:
-		return in.scored(kind, to.(*zsetSink))
+		return in.scored(typ, to.(*zsetSink))
 	case typeListInZiplists, typeListInListpacks:
-		return in.quicklist(kind, to)
+		return in.quicklist(typ, to)
 	}
-	switch err := in.packed(unpackers[kind], to); {
+	switch err := in.packed(unpackers[typ], to); {
 	case errors.Is(err, errTwice):
-		return fmt.Errorf("%s with dup elements: %w", packedNames[kind], err)
+		return fmt.Errorf("%s with dup elements: %w", packedNames[typ], err)
 	case err != nil:
-		return fmt.Errorf("%s integrity check failed: %w", packedNames[kind], err)
+		return fmt.Errorf("%s integrity check failed: %w", packedNames[typ], err)
 	}
 	return nil
 }
@@ -198,7 +198,7 @@ const (
 )
 
 // scored decodes a number, and that many members with scores.
-func (in *input) scored(kind byte, to *zsetSink) error {
+func (in *input) scored(typ byte, to *zsetSink) error {
 	n, err := in.number()
 	if err != nil {
 		return err
@@ -208,7 +208,7 @@ func (in *input) scored(kind byte, to *zsetSink) error {
 		if err != nil {
 			return err
 		}
-		score, err := in.score(kind)
+		score, err := in.score(typ)
 		if err != nil {
 			return err
 		}
@@ -220,8 +220,8 @@ func (in *input) scored(kind byte, to *zsetSink) error {
 }
 
 // score decodes a score; the encoding depends on the type.
-func (in *input) score(kind byte) (float64, error) {
-	if kind == typeZSet {
+func (in *input) score(typ byte) (float64, error) {
+	if typ == typeZSet {
 		b, err := in.take(8)
 		if err != nil {
 			return 0, err
@@ -248,14 +248,14 @@ func (in *input) score(kind byte) (float64, error) {
 
 // quicklist decodes a number, and that many nodes: ziplists or, in the newer type, listpacks and single elements,
 // preceded by a number that tells which.
-func (in *input) quicklist(kind byte, to sink) error {
+func (in *input) quicklist(typ byte, to sink) error {
 	nodes, err := in.number()
 	if err != nil {
 		return err
 	}
 	for range nodes {
 		unpack := unpackZiplist
-		if kind == typeListInListpacks {
+		if typ == typeListInListpacks {
 			form, err := in.number()
 			switch {
 			case err != nil:

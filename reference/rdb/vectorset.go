@@ -104,14 +104,14 @@ func (w *moduleWriter) node(n *keyspace.VectorNode, linksMax int) {
 
 // moduleNumber and moduleText decode an item of a module's value.
 func (f *fields) moduleNumber() uint64 {
-	if kind := f.number(); kind != moduleUnsigned {
+	if typ := f.number(); typ != moduleUnsigned {
 		f.fail("a part of a module's value that should be a number is none")
 	}
 	return f.number()
 }
 
 func (f *fields) moduleText() []byte {
-	if kind := f.number(); kind != moduleText {
+	if typ := f.number(); typ != moduleText {
 		f.fail("a part of a module's value that should be a text is none")
 	}
 	return f.text()

@@ -95,11 +95,11 @@ func typeOf(v keyspace.Value, reader Family) byte {
 	switch v.Kind {
 	case keyspace.String:
 		return typeString
-	case keyspace.ListKind:
+	case keyspace.ListType:
 		return typeList
-	case keyspace.SetKind:
+	case keyspace.SetType:
 		return typeSet
-	case keyspace.HashKind:
+	case keyspace.HashType:
 		switch {
 		case !hasFieldExpiry(v):
 			return typeHash
@@ -107,16 +107,16 @@ func typeOf(v keyspace.Value, reader Family) byte {
 			return typeHashValkey
 		}
 		return typeHashExpiring
-	case keyspace.ZSetKind:
+	case keyspace.ZSetType:
 		return typeZSet
-	case keyspace.StreamKind:
+	case keyspace.StreamType:
 		return streamType(v.Object.(*keyspace.Stream), reader)
-	case keyspace.ArrayKind:
+	case keyspace.ArrayType:
 		return typeArray
-	case keyspace.VectorSetKind:
+	case keyspace.VectorSetType:
 		return typeModule
 	}
-	panic(fmt.Sprintf("rdb: a value of kind %v cannot be written", v.Kind))
+	panic(fmt.Sprintf("rdb: a value of type %v cannot be written", v.Kind))
 }
 
 // appendValue appends v without its type and expiry. pack compresses strings.
@@ -124,12 +124,12 @@ func appendValue(dst []byte, v keyspace.Value, reader Family, pack *packer) []by
 	switch v.Kind {
 	case keyspace.String:
 		return appendText(dst, v.Str, pack)
-	case keyspace.StreamKind:
+	case keyspace.StreamType:
 		s := v.Object.(*keyspace.Stream)
 		return appendStream(dst, s, streamType(s, reader), pack)
-	case keyspace.ArrayKind:
+	case keyspace.ArrayType:
 		return appendArray(dst, v.Object.(*keyspace.Array), pack)
-	case keyspace.VectorSetKind:
+	case keyspace.VectorSetType:
 		return appendVectorSet(dst, v.Object.(*keyspace.VectorSet), pack)
 	}
 	if hasFieldExpiry(v) {

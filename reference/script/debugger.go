@@ -61,7 +61,7 @@ func (in *Interpreter) DebugCommand(words []string, steps int, w *resp.Writer) O
 	})
 	switch {
 	case i < 0:
-		d.say(errDebugCommand)
+		d.addLine(errDebugCommand)
 	case debugCommands[i].run != nil:
 		debugCommands[i].run(d, words[1:])
 	case name[0] == 'a':
@@ -106,15 +106,15 @@ func init() { // it refers to help, which lists it
 }
 
 func (d *debugger) help(_ []string) {
-	d.say("Commands, which their first letter is enough for:")
+	d.addLine("Commands, which their first letter is enough for:")
 	for _, c := range debugCommands {
-		d.say("%-22s %s", strings.TrimSpace(c.name+" "+c.syntax), c.help)
+		d.addLine("%-22s %s", strings.TrimSpace(c.name+" "+c.syntax), c.help)
 	}
-	d.say("In a script, redis.breakpoint() stops at the next line, and redis.debug(...) shows values.")
+	d.addLine("In a script, redis.breakpoint() stops at the next line, and redis.debug(...) shows values.")
 }
 
-// say adds a line to be sent.
-func (d *debugger) say(format string, values ...any) {
+// addLine adds a line to be sent.
+func (d *debugger) addLine(format string, values ...any) {
 	d.messages = append(d.messages, strings.Map(func(r rune) rune {
 		if r == '\r' || r == '\n' {
 			return ' '
@@ -136,7 +136,7 @@ func (d *debugger) send(w *resp.Writer) {
 func (d *debugger) report(ended bool, w *resp.Writer) {
 	switch {
 	case ended:
-		d.say("<endsession>")
+		d.addLine("<endsession>")
 	case !d.stopped:
 		return // it is running
 	}
@@ -155,7 +155,7 @@ func (d *debugger) AtLine(line int) bool {
 		return false
 	}
 	d.line, d.asked, d.stopped = line, false, true
-	d.say("* Stopped at %d, stop reason = %s", line, reason)
+	d.addLine("* Stopped at %d, stop reason = %s", line, reason)
 	d.show(line, line)
 	return true
 }
@@ -170,7 +170,7 @@ func (d *debugger) show(from, to int) {
 		if slices.Contains(d.breaks, n) {
 			breaks = "#"
 		}
-		d.say("%s%s%-3d %s", current, breaks, n, d.source[n-1])
+		d.addLine("%s%s%-3d %s", current, breaks, n, d.source[n-1])
 	}
 }
 
@@ -197,22 +197,22 @@ func (d *debugger) breakpoint(words []string) {
 	at := slices.Index(d.breaks, max(line, -line))
 	switch {
 	case len(words) == 0 && len(d.breaks) == 0:
-		d.say("No breakpoints set. Use 'b <line>' to add one.")
+		d.addLine("No breakpoints set. Use 'b <line>' to add one.")
 	case len(words) == 0:
-		d.say("%d breakpoints set:", len(d.breaks))
+		d.addLine("%d breakpoints set:", len(d.breaks))
 		for _, line := range d.breaks {
 			d.show(line, line)
 		}
 	case words[0] == "0":
 		d.breaks = nil
-		d.say("All breakpoints removed.")
+		d.addLine("All breakpoints removed.")
 	case line < 0 && at >= 0:
 		d.breaks = slices.Delete(d.breaks, at, at+1)
-		d.say("Breakpoint removed.")
+		d.addLine("Breakpoint removed.")
 	case line < 0:
-		d.say("No breakpoint in the specified line.")
+		d.addLine("No breakpoint in the specified line.")
 	case line == 0 || line > len(d.source):
-		d.say("Wrong line number.")
+		d.addLine("Wrong line number.")
 	default:
 		if at < 0 {
 			d.breaks = append(d.breaks, line)
@@ -231,10 +231,10 @@ func (d *debugger) maxlen(words []string) {
 		}
 	}
 	if d.longest == 0 {
-		d.say("<value> replies are unlimited.")
+		d.addLine("<value> replies are unlimited.")
 		return
 	}
-	d.say("<value> replies are truncated at %d bytes.", d.longest)
+	d.addLine("<value> replies are truncated at %d bytes.", d.longest)
 }
 
 func (d *debugger) trace(_ []string) {
@@ -243,7 +243,7 @@ func (d *debugger) trace(_ []string) {
 		if i == 0 {
 			where = "In"
 		}
-		d.say("%s %s:", where, cmp.Or(level.Name, "top level"))
+		d.addLine("%s %s:", where, cmp.Or(level.Name, "top level"))
 		d.show(level.Line, level.Line)
 	}
 }
@@ -253,26 +253,26 @@ func (d *debugger) print(words []string) {
 	levels := d.in.machine.Levels()
 	if len(words) == 0 {
 		for _, local := range levels[0].Locals {
-			d.say("<value> %s = %s", local.Name, d.describe(local.Value))
+			d.addLine("<value> %s = %s", local.Name, d.describe(local.Value))
 		}
 		if len(levels[0].Locals) == 0 {
-			d.say("No local variables in the current context.")
+			d.addLine("No local variables in the current context.")
 		}
 		return
 	}
 	for _, level := range levels {
 		for _, local := range slices.Backward(level.Locals) {
 			if local.Name == words[0] {
-				d.say("<value> %s", d.describe(local.Value))
+				d.addLine("<value> %s", d.describe(local.Value))
 				return
 			}
 		}
 	}
 	if words[0] == "KEYS" || words[0] == "ARGV" {
-		d.say("<value> %s", d.describe(d.in.machine.Globals.Field(words[0])))
+		d.addLine("<value> %s", d.describe(d.in.machine.Globals.Field(words[0])))
 		return
 	}
-	d.say("No such variable.")
+	d.addLine("No such variable.")
 }
 
 // eval runs code, first as an expression.
@@ -284,7 +284,7 @@ func (d *debugger) eval(words []string) {
 		code, err = lua.Compile(text, name)
 	}
 	if err != nil {
-		d.say("<error> %v", err)
+		d.addLine("<error> %v", err)
 		return
 	}
 	steps := d.steps
@@ -292,10 +292,10 @@ func (d *debugger) eval(words []string) {
 	result, failed := d.in.machine.Ask(d.in.machine.Load(code))
 	d.steps = steps
 	if failed != nil {
-		d.say("<error> %s", errorText(failed.Value))
+		d.addLine("<error> %s", errorText(failed.Value))
 		return
 	}
-	d.say("<retval> %s", d.describe(result))
+	d.addLine("<retval> %s", d.describe(result))
 }
 
 // errorText returns the text of an error, which may be a table.
@@ -326,13 +326,13 @@ func (d *debugger) called(args [][]byte, reply []byte) {
 	for i, arg := range args {
 		words[i] = string(arg)
 	}
-	d.say("<redis> %s", d.cut(strings.Join(words, " ")))
+	d.addLine("<redis> %s", d.cut(strings.Join(words, " ")))
 	if reply[0] == '-' {
-		d.say("<error> %s", strings.TrimSpace(strings.TrimPrefix(string(reply[1:]), "ERR ")))
+		d.addLine("<error> %s", strings.TrimSpace(strings.TrimPrefix(string(reply[1:]), "ERR ")))
 		return
 	}
 	v, _ := fromReply(d.in.machine, reply)
-	d.say("<reply> %s", d.cut(describeReply(v)))
+	d.addLine("<reply> %s", d.cut(describeReply(v)))
 }
 
 // describeReply returns the reply of a command, given as a value, as the debugger shows it.
@@ -354,7 +354,7 @@ func describeReply(v lua.Value) string {
 	return "[" + strings.Join(parts, ",") + "]"
 }
 
-// breakpoint is redis.breakpoint, which returns whether a debugger is there.
+// breakpoint is redis.breakpoint, which returns whether a debugger is attached.
 func (in *Interpreter) breakpoint(c lua.Call) int {
 	if in.debugger != nil {
 		in.debugger.asked = true
@@ -370,7 +370,7 @@ func (in *Interpreter) printDebug(c lua.Call) int {
 			values[i] = d.describe(c.Arg(i + 1))
 		}
 		_, line, _ := in.machine.Position()
-		d.say("<debug> line %d: %s", line, strings.Join(values, ", "))
+		d.addLine("<debug> line %d: %s", line, strings.Join(values, ", "))
 	}
 	return 0
 }

@@ -6,7 +6,7 @@
 //	epoll_linux.go     the event loop of Linux: one goroutine, non-blocking sockets
 //	portable.go        the same with package net, for other systems
 //	security.go        TLS by the options tls-*; secured_linux.go and pipe.go connect it to the event loop of Linux
-//	listen.go          listening ports
+//	listen.go          listening ports; listen_*.go: adds them to an event loop
 //	links.go           connections to other nodes, which tests can cut
 //	seeds.go           finds the cluster by the option cluster-seeds
 //	memory_linux.go    memory for keys, outside the Go heap

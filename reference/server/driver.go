@@ -10,7 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/node"
 )
 
-// driver has what all event loops do for a node. They differ in how they transfer data.
+// driver is the part that all event loops share. They differ only in how they transfer data.
 type driver struct {
 	node      *node.Node
 	config    *config.Config

@@ -494,7 +494,7 @@ func (s *socket) events() (events uint32) {
 // release closes and removes a socket.
 func (l *epoll) release(s *socket) {
 	if s.secured != nil {
-		l.sayGoodbye(s)
+		l.sendCloseNotify(s)
 	}
 	l.sockets[s.fd] = nil
 	if s.conn != nil {

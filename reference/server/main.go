@@ -60,7 +60,7 @@ func Main(options *config.Config, stdout io.Writer) error {
 		defer os.Remove(pid)
 	}
 	defer runtime.KeepAlive(slack())
-	go s.obey(signals)
+	go s.handleSignal(signals)
 	go s.notifySystemd()
 	return s.Wait()
 }
@@ -162,8 +162,8 @@ func pidFile(options *config.Config) string {
 	return inDir(options, path)
 }
 
-// obey shuts the node down on a signal, as the options say. A second SIGINT does not wait for replicas.
-func (s *Server) obey(signals <-chan os.Signal) {
+// handleSignal shuts the node down on a signal, as the options say. A second SIGINT does not wait for replicas.
+func (s *Server) handleSignal(signals <-chan os.Signal) {
 	asked := false
 	for sig := range signals {
 		if sig == syscall.SIGABRT {
@@ -233,12 +233,12 @@ func (s *Server) notifySystemd() {
 	if s.Ready(ctx) != nil {
 		return
 	}
-	if err := tellSystemd(path); err != nil {
+	if err := sendToSystemd(path); err != nil {
 		s.log.print(node.Warning, fmt.Sprintf("telling systemd that the node is ready: %v", err))
 	}
 }
 
-func tellSystemd(path string) error {
+func sendToSystemd(path string) error {
 	if abstract, ok := strings.CutPrefix(path, "@"); ok && runtime.GOOS == "linux" {
 		path = "\x00" + abstract
 	}

@@ -227,8 +227,8 @@ func (l *epoll) writeSecured(s *socket) {
 	}
 }
 
-// sayGoodbye sends close_notify before a socket is closed.
-func (l *epoll) sayGoodbye(s *socket) {
+// sendCloseNotify sends close_notify before a socket is closed.
+func (l *epoll) sendCloseNotify(s *socket) {
 	t := s.secured
 	if t.shaking {
 		t.pipe.Close()

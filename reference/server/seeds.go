@@ -24,16 +24,16 @@ import (
 const (
 	seekEvery     = 500 * time.Millisecond // while the node has no cluster
 	lookEvery     = 5 * time.Second        // while it has one
-	seedPatience  = time.Second            // timeout for a seed
+	seedTimeout   = time.Second            // timeout for a seed
 	seedAnswerMax = 64 << 20               // limit for CLUSTER NODES, far above real clusters
-	toldMax       = 1000                   // limit for told
+	loggedMax     = 1000                   // limit for logged
 )
 
 // search finds the cluster of a node by the option cluster-seeds. Package discovery makes the decisions.
 type search struct {
 	server *Server
 	seeker discovery.Seeker
-	told   map[string]string // last message about each seed, to log it only once
+	logged map[string]string // last message about each seed, to log it only once
 }
 
 // findCluster starts the search, as soon as there are seeds.
@@ -51,7 +51,7 @@ func (s *Server) findCluster() {
 		}
 	})
 	go func() {
-		search := search{server: s, told: map[string]string{}}
+		search := search{server: s, logged: map[string]string{}}
 		for {
 			var again <-chan time.Time
 			if pause := search.look(); pause > 0 {
@@ -81,7 +81,7 @@ func (s *search) look() time.Duration {
 		user, password = s.server.config.String("masteruser"), s.server.config.String("masterauth")
 		alone, seeks = !own.HasSlots, s.seeker.Seeks(own)
 		if s.seeker.Removed(own) && len(seeds) > 0 {
-			s.say("", "This node was taken out of its cluster: it looks for no other until it is started again")
+			s.logOnce("", "This node was taken out of its cluster: it looks for no other until it is started again")
 		}
 	})
 	switch {
@@ -113,7 +113,7 @@ func (s *search) ask(seeds []config.Seed, user, password string, secured *tls.Co
 	for _, seed := range seeds {
 		found, err := addressesOf(seed)
 		if err != nil {
-			s.complain(net.JoinHostPort(seed.Host, strconv.Itoa(seed.Port)), err)
+			s.logUnreachable(net.JoinHostPort(seed.Host, strconv.Itoa(seed.Port)), err)
 		}
 		addresses = append(addresses, found...)
 	}
@@ -123,7 +123,7 @@ func (s *search) ask(seeds []config.Seed, user, password string, secured *tls.Co
 		all.Go(func() {
 			var err error
 			if views[i], err = askSeed(address.String(), user, password, secured); err != nil {
-				s.complain(address.String(), err)
+				s.logUnreachable(address.String(), err)
 			}
 		})
 	}
@@ -139,7 +139,7 @@ func (s *search) ask(seeds []config.Seed, user, password string, secured *tls.Co
 
 // addressesOf resolves a seed. It is called for each query, because addresses of names change.
 func addressesOf(seed config.Seed) ([]netip.AddrPort, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), seedPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), seedTimeout)
 	defer cancel()
 	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", seed.Host)
 	var all []netip.AddrPort
@@ -163,41 +163,41 @@ func (s *search) meet(answers []discovery.Answer) {
 		}
 		next, strangers := s.seeker.Choose(own, answers)
 		for _, address := range strangers {
-			s.say(address, "The seed "+address+" belongs to another cluster that has slots: it is left alone")
+			s.logOnce(address, "The seed "+address+" belongs to another cluster that has slots: it is left alone")
 		}
 		if next == nil {
 			return
 		}
-		s.say(next.Address, "Joining the cluster of the seed "+next.Address)
+		s.logOnce(next.Address, "Joining the cluster of the seed "+next.Address)
 		colon := strings.LastIndexByte(next.Address, ':')
 		port, _ := strconv.Atoi(next.Address[colon+1:]) // plainAddress has written it
 		if err := n.Meet(s.server.driver.now(), next.Address[:colon], port,
 			cmp.Or(next.View.BusPort, port+busPortOffset)); err != nil {
-			s.say(next.Address, err.Error())
+			s.logOnce(next.Address, err.Error())
 		}
 	})
 }
 
-// complain logs why a seed cannot be used at the moment.
-func (s *search) complain(seed string, err error) {
-	s.server.Do(func(*node.Node) { s.say(seed, fmt.Sprintf("The seed %s does not answer yet: %v", seed, err)) })
+// logUnreachable logs why a seed cannot be used at the moment.
+func (s *search) logUnreachable(seed string, err error) {
+	s.server.Do(func(*node.Node) { s.logOnce(seed, fmt.Sprintf("The seed %s does not answer yet: %v", seed, err)) })
 }
 
-// say logs a message about a seed, unless it was the last one. It runs between two turns, because the log depends on
+// logOnce logs a message about a seed, unless it was the last one. It runs between two turns, because the log depends on
 // options.
-func (s *search) say(seed, text string) {
-	if len(s.told) > toldMax {
-		clear(s.told) // for names whose addresses change all the time
+func (s *search) logOnce(seed, text string) {
+	if len(s.logged) > loggedMax {
+		clear(s.logged) // for names whose addresses change all the time
 	}
-	if s.told[seed] != text {
-		s.told[seed] = text
+	if s.logged[seed] != text {
+		s.logged[seed] = text
 		s.server.log.print(node.Notice, text)
 	}
 }
 
 // askSeed queries the cluster view of a node, as a client with the user and password for the primary.
 func askSeed(address, user, password string, secured *tls.Config) (*discovery.View, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), seedPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), seedTimeout)
 	defer cancel()
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {

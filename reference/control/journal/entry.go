@@ -45,7 +45,7 @@ type Progress struct {
 	Stopping *Run           `json:"stopping,omitempty"` // a node that is about to be restarted
 	Keys     int64          `json:"keys,omitempty"`
 	Busy     time.Duration  `json:"busy,omitempty"`
-	Left     *int64         `json:"left,omitempty"`    // keys still to be moved, counted anew
+	Left     *int64         `json:"left,omitempty"`    // keys still to be moved, counted again
 	Origins  []Moved        `json:"origins,omitempty"` // owners of slots that are about to move
 }
 

@@ -22,7 +22,7 @@ const (
 	Rolling   Kind = "rolling"
 )
 
-// State is where an operation stands.
+// State is the progress of an operation.
 type State string
 
 const (

@@ -62,7 +62,7 @@ type agreement struct {
 	members *raftpb.ConfState
 	waiting map[uint64]chan applied
 	changed chan struct{} // closed and replaced at each change
-	trouble error         // why the journal cannot be written
+	failure error         // why the journal cannot be written
 }
 
 func newAgreement(
@@ -126,7 +126,7 @@ func (a *agreement) write(ctx context.Context, ready raft.Ready) bool {
 	for {
 		err := a.store.Save(ready)
 		a.mu.Lock()
-		a.trouble = err
+		a.failure = err
 		a.mu.Unlock()
 		if err == nil {
 			return true
@@ -244,7 +244,7 @@ func (a *agreement) commit(ctx context.Context, entry journal.Entry) (*journal.O
 	}
 	waiter := make(chan applied, 1)
 	a.mu.Lock()
-	trouble := a.trouble
+	failure := a.failure
 	a.waiting[mark] = waiter
 	a.mu.Unlock()
 	defer func() {
@@ -252,8 +252,8 @@ func (a *agreement) commit(ctx context.Context, entry journal.Entry) (*journal.O
 		delete(a.waiting, mark)
 		a.mu.Unlock()
 	}()
-	if trouble != nil {
-		return nil, fmt.Errorf("the journal cannot be written: %w", trouble)
+	if failure != nil {
+		return nil, fmt.Errorf("the journal cannot be written: %w", failure)
 	}
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()

@@ -161,7 +161,7 @@ func (c *Controller) health(mux *http.ServeMux) {
 // problems lists what keeps this controller from being ready.
 func (c *Controller) problems() []string {
 	var problems []string
-	if err := c.peers.trouble(); err != nil {
+	if err := c.peers.failure(); err != nil {
 		problems = append(problems, err.Error())
 	} else if c.agreement.lost.Load() {
 		problems = append(problems, errForgotten.Error())
@@ -169,7 +169,7 @@ func (c *Controller) problems() []string {
 		problems = append(problems, "the controllers have no leader")
 	}
 	c.agreement.mu.Lock()
-	if err := c.agreement.trouble; err != nil {
+	if err := c.agreement.failure; err != nil {
 		problems = append(problems, "the journal cannot be written: "+err.Error())
 	}
 	c.agreement.mu.Unlock()

@@ -111,7 +111,7 @@ func (c *Controller) zoneOf(ctx context.Context, address string) string {
 // found forms a cluster once as many empty nodes as expected have met. It does so only once: if that fails, a user
 // continues.
 func (c *Controller) found(ctx context.Context) {
-	for trouble := ""; c.config.Form > 0; {
+	for failure := ""; c.config.Form > 0; {
 		operations, _ := c.agreement.operations()
 		begun := slices.ContainsFunc(operations,
 			func(op *journal.Operation) bool { return op.Kind == journal.Formation })
@@ -129,9 +129,9 @@ func (c *Controller) found(ctx context.Context) {
 			if err == nil {
 				return
 			}
-			if ctx.Err() == nil && err.Error() != trouble {
-				trouble = err.Error()
-				c.config.Log.Warn("forming the cluster", "trouble", trouble)
+			if ctx.Err() == nil && err.Error() != failure {
+				failure = err.Error()
+				c.config.Log.Warn("forming the cluster", "trouble", failure)
 			}
 		}
 		select {

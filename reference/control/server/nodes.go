@@ -83,8 +83,8 @@ func (n *nodes) last() *topology.Cluster {
 	return n.seen
 }
 
-// tell sends commands to a node of the cluster, given by id or address.
-func (n *nodes) tell(ctx context.Context, node string, commands [][]string) ([]work.Reply, error) {
+// sendCommands sends commands to a node of the cluster, given by id or address.
+func (n *nodes) sendCommands(ctx context.Context, node string, commands [][]string) ([]work.Reply, error) {
 	address := node
 	n.mu.Lock()
 	if via := n.via[node]; via != "" {
@@ -160,7 +160,7 @@ func (n *nodes) send(ctx context.Context, address string, commands [][]string) (
 	return replies, nil
 }
 
-// isReply tells an error reply of the node from a network error.
+// isReply reports whether an error is a reply of the node, not a network error.
 func isReply(err error) bool {
 	var answered redis.Error
 	return errors.As(err, &answered)

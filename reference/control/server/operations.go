@@ -136,7 +136,7 @@ func reverse(seen *topology.Cluster, op *journal.Operation) (journal.Spec, error
 
 // startReverse starts the reverse of an ended operation, if a user asked for it while it ran.
 func (r *runner) startReverse(ctx context.Context, op *journal.Operation) {
-	seen, err := r.nodes.look(ctx)
+	seen, err := r.nodes.queryAll(ctx)
 	if err != nil {
 		return // tried again at the next turn
 	}

@@ -165,8 +165,8 @@ func (p *peers) forget(reason error) {
 	p.forgotten = reason
 }
 
-// trouble is why this controller does not take part, or nil.
-func (p *peers) trouble() error {
+// failure is why this controller does not take part, or nil.
+func (p *peers) failure() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.forgotten
@@ -241,7 +241,7 @@ func (c *Controller) introduce(ctx context.Context) {
 		if c.peers.known(own.ID) == own {
 			return
 		}
-		if c.peers.trouble() == nil {
+		if c.peers.failure() == nil {
 			_, _ = c.agreement.commit(ctx, journal.Entry{Controller: &own}) // retried at the next turn
 		}
 		select {

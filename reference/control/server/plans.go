@@ -211,7 +211,7 @@ func (c *Controller) cost(
 		for slot := range slots.All() {
 			commands = append(commands, []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot)})
 		}
-		replies, err := c.nodes.tell(ctx, primary.ID, commands)
+		replies, err := c.nodes.sendCommands(ctx, primary.ID, commands)
 		if err != nil {
 			return nil, newProblem(http.StatusServiceUnavailable,
 				fmt.Sprintf("%s did not return the number of keys in its slots: %v", primary.Address, err))
@@ -231,7 +231,7 @@ func (c *Controller) cost(
 
 // loadOf reads CLUSTER SLOT-STATS: for each slot, names and figures in turn.
 func (c *Controller) loadOf(ctx context.Context, primary *topology.Member, cost *[topology.SlotCount]float64) error {
-	replies, err := c.nodes.tell(ctx, primary.ID,
+	replies, err := c.nodes.sendCommands(ctx, primary.ID,
 		[][]string{{"CLUSTER", "SLOT-STATS", "SLOTSRANGE", "0", strconv.Itoa(topology.SlotCount - 1)}})
 	if err != nil || replies[0].Err != "" {
 		return newProblem(http.StatusConflict,

@@ -11,8 +11,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
-// look queries all nodes, including those that the answers mention.
-func (n *nodes) look(ctx context.Context) (*topology.Cluster, error) {
+// queryAll queries all nodes, including those that the answers mention.
+func (n *nodes) queryAll(ctx context.Context) (*topology.Cluster, error) {
 	asked := map[string]bool{}
 	var answers []topology.Answer
 	for next := n.known(); len(next) > 0; {

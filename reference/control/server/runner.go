@@ -97,13 +97,13 @@ func (r *runner) follow(ctx context.Context, id string, course work.Course) {
 func (r *runner) do(ctx context.Context, id string, step *work.Step) (err error) {
 	switch {
 	case step.Look:
-		step.Seen, err = r.nodes.look(ctx)
+		step.Seen, err = r.nodes.queryAll(ctx)
 	case step.Record != nil && r.defect == work.ActAfterLease && !r.agreement.leads():
 		// It involves no node.
 	case step.Record != nil:
 		_, err = r.agreement.commit(ctx, *step.Record)
 	case step.Commands != nil:
-		step.Replies, err = r.nodes.tell(ctx, step.Node, step.Commands)
+		step.Replies, err = r.nodes.sendCommands(ctx, step.Node, step.Commands)
 	case step.Lanes != nil:
 		r.side(ctx, id, step.Lanes)
 	default:

@@ -179,9 +179,9 @@ func (c *Config) publicAddress() string {
 
 // observe queries the cluster periodically, and less often the longer that takes.
 func (c *Controller) observe(ctx context.Context) {
-	trouble := ""
+	failure := ""
 	for {
-		seen, err := c.nodes.look(ctx)
+		seen, err := c.nodes.queryAll(ctx)
 		if ctx.Err() != nil {
 			return
 		}
@@ -189,9 +189,9 @@ func (c *Controller) observe(ctx context.Context) {
 		if err != nil {
 			now = err.Error()
 		}
-		if now != trouble {
+		if now != failure {
 			c.config.Log.Warn("looking at the cluster", "trouble", now)
-			trouble = now
+			failure = now
 		}
 		pause := time.Second + time.Duration(len(seen.Nodes))*40*time.Millisecond
 		select {
@@ -204,7 +204,7 @@ func (c *Controller) observe(ctx context.Context) {
 
 // queryCluster queries the cluster now. Every change is decided on this, since an earlier view may be outdated.
 func (c *Controller) queryCluster(ctx context.Context) (*topology.Cluster, error) {
-	seen, err := c.nodes.look(ctx)
+	seen, err := c.nodes.queryAll(ctx)
 	if err != nil {
 		return nil, newProblem(http.StatusServiceUnavailable, err.Error())
 	}
@@ -232,7 +232,7 @@ func (c *Controller) startEarly(ctx context.Context, spec *journal.Spec) {
 			for _, tell := range [][2]string{{move.To, "IMPORTING " + seen.Owner[slot]},
 				{seen.Owner[slot], "MIGRATING " + move.To}} {
 				how, other, _ := strings.Cut(tell[1], " ")
-				_, _ = c.nodes.tell(ctx, tell[0], [][]string{{"CLUSTER", "SETSLOT", strconv.Itoa(slot), how, other}})
+				_, _ = c.nodes.sendCommands(ctx, tell[0], [][]string{{"CLUSTER", "SETSLOT", strconv.Itoa(slot), how, other}})
 			}
 		}
 	}

@@ -179,7 +179,7 @@ func putSnapshot(tx *bbolt.Tx, saved *raftpb.Snapshot) error {
 	return remove(tx.Bucket(entries), 0, saved.GetMetadata().GetIndex())
 }
 
-// remove deletes entries. It seeks anew for each, since a bbolt cursor may lose its place after a deletion.
+// remove deletes entries. It seeks again for each, since a bbolt cursor may lose its place after a deletion.
 func remove(log *bbolt.Bucket, first, last uint64) error {
 	cursor := log.Cursor()
 	for {

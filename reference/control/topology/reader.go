@@ -9,26 +9,26 @@ import (
 // Reader parses CLUSTER NODES replies. In an idle cluster the nodes keep giving the same reply, apart from the "myself"
 // flag and the ping times. A reply is parsed once, and all equal views share one list of nodes.
 type Reader struct {
-	seed maphash.Seed
-	said map[string]said // by the address where the node was queried
+	seed    maphash.Seed
+	replies map[string]parsedReply // by the address where the node was queried
 }
 
-// said is a reply: its checksum and the parsed view.
-type said struct {
+// parsedReply is a reply: its checksum and the parsed view.
+type parsedReply struct {
 	sum  uint64
 	view *View
 }
 
 // NewReader makes a reader. The seed is for the checksums.
 func NewReader(seed maphash.Seed) *Reader {
-	return &Reader{seed: seed, said: map[string]said{}}
+	return &Reader{seed: seed, replies: map[string]parsedReply{}}
 }
 
 // Read parses the reply of the node at an address. An unchanged reply gives the same view. Nodes have no "myself" flag:
 // View.Self is the id of the node that replied.
 func (r *Reader) Read(text, askedAt string) (*View, error) {
 	self, sum := r.sum(text, askedAt)
-	if before := r.said[askedAt]; before.view != nil && before.sum == sum && before.view.Self == self {
+	if before := r.replies[askedAt]; before.view != nil && before.sum == sum && before.view.Self == self {
 		return before.view, nil
 	}
 	view := r.equalView(self, sum)
@@ -41,13 +41,13 @@ func (r *Reader) Read(text, askedAt string) (*View, error) {
 			view.Nodes[i].Flags = without(view.Nodes[i].Flags, "myself")
 		}
 	}
-	r.said[askedAt] = said{sum, view}
+	r.replies[askedAt] = parsedReply{sum, view}
 	return view, nil
 }
 
 // equalView returns a view that shares the nodes of an equal reply of another node, or nil.
 func (r *Reader) equalView(self string, sum uint64) *View {
-	for _, other := range r.said {
+	for _, other := range r.replies {
 		if other.sum == sum && other.view.Node(self) != nil {
 			return &View{Self: self, Nodes: other.view.Nodes}
 		}
@@ -57,9 +57,9 @@ func (r *Reader) equalView(self string, sum uint64) *View {
 
 // Forget drops the replies of all addresses but these.
 func (r *Reader) Forget(others []string) {
-	for address := range r.said {
+	for address := range r.replies {
 		if !slices.Contains(others, address) {
-			delete(r.said, address)
+			delete(r.replies, address)
 		}
 	}
 }

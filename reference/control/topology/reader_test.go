@@ -78,7 +78,7 @@ func TestUnknownHost(t *testing.T) {
 		}
 	}
 	r.Forget([]string{"host:7000"})
-	if len(r.said) != 1 {
-		t.Errorf("what was said at %d addresses is kept", len(r.said))
+	if len(r.replies) != 1 {
+		t.Errorf("what was said at %d addresses is kept", len(r.replies))
 	}
 }

@@ -32,7 +32,7 @@ func (w *worker) assign() (done bool, err error) {
 		if w.halted() {
 			return false, nil
 		}
-		if _, err := w.tell(target, forEach(free, "CLUSTER", "ADDSLOTS")...); err != nil {
+		if _, err := w.sendCommands(target, forEach(free, "CLUSTER", "ADDSLOTS")...); err != nil {
 			return false, err
 		}
 		if err := w.record(journal.Entry{Progress: &journal.Progress{Moved: &journal.Moved{Slots: left,

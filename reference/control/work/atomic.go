@@ -107,7 +107,7 @@ func (w *worker) moveAtomically(l *lane, d *atomicCommands) (refused bool, err e
 				some.Add(slot)
 			}
 		}
-		counts, err := w.tell(l.from, forEach(some, "CLUSTER", "COUNTKEYSINSLOT")...)
+		counts, err := w.sendCommands(l.from, forEach(some, "CLUSTER", "COUNTKEYSINSLOT")...)
 		if err != nil {
 			return false, err
 		}
@@ -158,7 +158,7 @@ func (w *worker) awaitSlots(l *lane, d *atomicCommands, asked *topology.Member, 
 	}
 	for pause := atomicPollEvery; ; pause = min(2*pause, maxRetryWait) {
 		// The list comes first, then the owners: slots that arrive in between are not missed.
-		replies, err := w.tell(asked, d.list)
+		replies, err := w.sendCommands(asked, d.list)
 		if err != nil {
 			return err
 		}

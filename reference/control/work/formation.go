@@ -9,7 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
-// form creates a cluster from nodes that know nobody: config epochs and slots first, then CLUSTER MEET, then replicas.
+// form creates a cluster from nodes that have not met: config epochs and slots first, then CLUSTER MEET, then replicas.
 func (w *worker) form() (done bool, err error) {
 	if w.halted() {
 		return false, nil
@@ -80,7 +80,7 @@ func (w *worker) form() (done bool, err error) {
 // serving returns an error unless cluster_state is ok on every node. New primaries take a moment to get there.
 func (w *worker) serving(seen *topology.Cluster) error {
 	for _, member := range w.op.Members {
-		replies, err := w.tell(seen.Node(member.ID), []string{"CLUSTER", "INFO"})
+		replies, err := w.sendCommands(seen.Node(member.ID), []string{"CLUSTER", "INFO"})
 		if err != nil {
 			return err
 		}

@@ -42,7 +42,7 @@ func (w *worker) moveSlots(l *lane) error {
 			}
 		}
 		if batch.Empty() {
-			return l.trouble
+			return l.failure
 		}
 		if err := w.open(l, l.closed(batch)); err != nil {
 			return err
@@ -60,7 +60,7 @@ func (w *worker) moveSlots(l *lane) error {
 		}
 		left = left.Without(batch)
 	}
-	return l.trouble
+	return l.failure
 }
 
 // save records the progress of a lane, at most once every interval. If the controller dies before, its successor reads
@@ -92,11 +92,11 @@ func (l *lane) closed(slots topology.Slots) topology.Slots {
 // on.
 func (w *worker) open(l *lane, slots topology.Slots) error {
 	expect := func() error {
-		_, err := w.tell(l.to, forEach(slots, "CLUSTER", "SETSLOT", "*", "IMPORTING", l.from.ID)...)
+		_, err := w.sendCommands(l.to, forEach(slots, "CLUSTER", "SETSLOT", "*", "IMPORTING", l.from.ID)...)
 		return err
 	}
 	send := func() error {
-		_, err := w.tell(l.from, forEach(slots, "CLUSTER", "SETSLOT", "*", "MIGRATING", l.to.ID)...)
+		_, err := w.sendCommands(l.from, forEach(slots, "CLUSTER", "SETSLOT", "*", "MIGRATING", l.to.ID)...)
 		return err
 	}
 	if w.defect == sourceOpenedFirst {
@@ -118,7 +118,7 @@ func (w *worker) setOwner(l *lane, slots topology.Slots) error {
 	}
 	owner := forEach(slots, "CLUSTER", "SETSLOT", "*", "NODE", l.to.ID)
 	if w.defect == sourceToldFirst && l.from != nil {
-		if err := w.tellPrimary(l.from, owner); err != nil {
+		if err := w.sendToPrimary(l.from, owner); err != nil {
 			return err
 		}
 	}
@@ -128,13 +128,13 @@ func (w *worker) setOwner(l *lane, slots topology.Slots) error {
 	moved := journal.Moved{Slots: slots, To: l.to.ID}
 	if l.from != nil {
 		moved.From = l.from.ID
-		if err := w.tellPrimary(l.from, owner); err != nil {
+		if err := w.sendToPrimary(l.from, owner); err != nil {
 			return err
 		}
 	}
 	for _, other := range l.others {
 		// A node that does not answer learns it from gossip.
-		if err := w.tellPrimary(other, owner); err == errStopped {
+		if err := w.sendToPrimary(other, owner); err == errStopped {
 			return err
 		}
 	}
@@ -166,13 +166,13 @@ func (w *worker) claim(l *lane, owner [][]string) error {
 			return nil
 		}
 	}
-	_, err := w.tell(l.to, owner...)
+	_, err := w.sendCommands(l.to, owner...)
 	return err
 }
 
-// tellPrimary sends SETSLOT commands to a primary. If it has become a replica, as a primary does that lost its last
+// sendToPrimary sends SETSLOT commands to a primary. If it has become a replica, as a primary does that lost its last
 // slot, it learns the owner from its new primary.
-func (w *worker) tellPrimary(node *topology.Member, commands [][]string) error {
+func (w *worker) sendToPrimary(node *topology.Member, commands [][]string) error {
 	replies, err := w.ask(node.ID, node.Address, commands...)
 	if err != nil {
 		return err
@@ -190,7 +190,7 @@ func (w *worker) tellPrimary(node *topology.Member, commands [][]string) error {
 // the target for keys that it does not have.
 func (w *worker) moveKeys(l *lane, slots topology.Slots, keysAtOnce *int) error {
 	for left := slots; ; {
-		replies, err := w.tell(l.from, forEach(left, "CLUSTER", "GETKEYSINSLOT", "*", strconv.Itoa(*keysAtOnce))...)
+		replies, err := w.sendCommands(l.from, forEach(left, "CLUSTER", "GETKEYSINSLOT", "*", strconv.Itoa(*keysAtOnce))...)
 		if err != nil {
 			return err
 		}

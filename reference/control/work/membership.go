@@ -30,7 +30,7 @@ func (w *worker) addNode() (done bool, err error) {
 		if member == nil {
 			return false, fmt.Errorf("no node of the cluster answers")
 		}
-		if _, err := w.tell(member, meet); err != nil {
+		if _, err := w.sendCommands(member, meet); err != nil {
 			return false, err
 		}
 		return false, fmt.Errorf(
@@ -92,7 +92,7 @@ func (w *worker) replicate(seen *topology.Cluster, node *topology.Member, of str
 		of = primary.Primary // the given primary has failed over: use its successor
 	}
 	if node.Primary != of {
-		if _, err := w.tell(node, []string{"CLUSTER", "REPLICATE", of}); err != nil {
+		if _, err := w.sendCommands(node, []string{"CLUSTER", "REPLICATE", of}); err != nil {
 			return false, err
 		}
 		return false, fmt.Errorf("%s is not a replica yet", node.Address)
@@ -113,7 +113,7 @@ func (w *worker) copyFunctions(seen *topology.Cluster, node *topology.Member) er
 		if err != nil || dumped[0].Err != "" || dumped[0].Text == "" {
 			return err
 		}
-		_, err = w.tell(node, []string{"FUNCTION", "RESTORE", dumped[0].Text, "REPLACE"})
+		_, err = w.sendCommands(node, []string{"FUNCTION", "RESTORE", dumped[0].Text, "REPLACE"})
 		return err
 	}
 	return nil
@@ -174,7 +174,7 @@ func (w *worker) remove() (done bool, err error) {
 func (w *worker) resetNode(node *topology.Member) (left bool, err error) {
 	switch {
 	case node.Answers:
-		_, err := w.tell(node, []string{"CLUSTER", "RESET", "SOFT"})
+		_, err := w.sendCommands(node, []string{"CLUSTER", "RESET", "SOFT"})
 		return err == nil, err
 	case isGone(node) || w.op.Mode == journal.Lost:
 		return true, nil
@@ -216,7 +216,7 @@ func (w *worker) moveReplicas(seen *topology.Cluster, node *topology.Member) (mo
 			return false, fmt.Errorf("%s has replicas, and there is no other primary for them", node.Address)
 		}
 		home := slices.MinFunc(homes, func(a, b string) int { return counts[a] - counts[b] })
-		if _, err := w.tell(replica, []string{"CLUSTER", "REPLICATE", home}); err != nil {
+		if _, err := w.sendCommands(replica, []string{"CLUSTER", "REPLICATE", home}); err != nil {
 			return false, err
 		}
 		counts[home]++
@@ -252,7 +252,7 @@ func (w *worker) takeOver(id, mode string) (done bool, err error) {
 		case node.IsPrimary():
 			return true, agreed(seen, seen.SlotsOf(id))
 		case asked.IsZero():
-			if _, err := w.tell(node, command); err != nil {
+			if _, err := w.sendCommands(node, command); err != nil {
 				return false, err
 			}
 			asked = w.now

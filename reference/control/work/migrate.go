@@ -101,7 +101,7 @@ type lane struct {
 	saved   time.Time
 
 	stuck      topology.Slots // slots with a key that the target refuses
-	trouble    error          // the last such key and its error
+	failure    error          // the last such key and its error
 	failedKeys int            // consecutive keys that failed
 	timedOut   bool           // the last MIGRATE that failed had timed out
 }
@@ -307,7 +307,7 @@ func (w *worker) count(lanes []*lane) error {
 		if unknown := slots.Without(w.op.Known()); !unknown.Empty() {
 			origins = append(origins, journal.Moved{Slots: unknown, From: lane.from.ID, To: lane.to.ID})
 		}
-		replies, err := w.tell(lane.from, forEach(slots, "CLUSTER", "COUNTKEYSINSLOT")...)
+		replies, err := w.sendCommands(lane.from, forEach(slots, "CLUSTER", "COUNTKEYSINSLOT")...)
 		if err != nil {
 			return err
 		}

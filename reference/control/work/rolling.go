@@ -26,7 +26,7 @@ func (w *worker) roll() (done bool, err error) {
 	}
 	if len(w.op.Config) > 0 {
 		for _, name := range sortedKeys(w.op.Config) {
-			if _, err := w.tell(node, []string{"CONFIG", "SET", name, w.op.Config[name]}); err != nil {
+			if _, err := w.sendCommands(node, []string{"CONFIG", "SET", name, w.op.Config[name]}); err != nil {
 				return false, err
 			}
 		}

@@ -20,7 +20,7 @@ import (
 // Course is the steps of an operation, or of a part of it.
 type Course = iter.Seq[*Step]
 
-// Step is one thing to do. One of the first fields says what; the others are the result.
+// Step is one thing to do. One of the first fields is the request; the others are the result.
 type Step struct {
 	Look bool   // query all nodes; the result is Seen
 	Node string // send Commands to this node: an id, or an address while it is no member
@@ -114,8 +114,8 @@ func (w *worker) record(entry journal.Entry) error {
 	return w.do(&Step{Record: &entry})
 }
 
-// tell sends commands to a node. An error reply is an error.
-func (w *worker) tell(node *topology.Member, commands ...[]string) ([]Reply, error) {
+// sendCommands sends commands to a node. An error reply is an error.
+func (w *worker) sendCommands(node *topology.Member, commands ...[]string) ([]Reply, error) {
 	replies, err := w.ask(node.ID, node.Address, commands...)
 	if err != nil {
 		return nil, err
@@ -159,7 +159,7 @@ func (r *refusal) Error() string {
 	return fmt.Sprintf("%s refuses %s: %s", r.node, strings.Join(words, " "), r.reply)
 }
 
-// advise says what the user should do about an error, and whether retrying is useless until then.
+// advise returns what the user should do about an error, and whether retrying is useless until then.
 func advise(err error) (advice string, hopeless bool) {
 	text := err.Error()
 	has := func(words ...string) bool {

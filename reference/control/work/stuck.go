@@ -55,7 +55,7 @@ func (w *worker) moveSingly(l *lane, slot int, command []string, refused string)
 		left++
 		l.failedKeys++
 		l.stuck.Add(slot)
-		l.trouble = &stuckKey{slot: slot, key: key, node: l.to.Address, reply: replies[0].Err}
+		l.failure = &stuckKey{slot: slot, key: key, node: l.to.Address, reply: replies[0].Err}
 		if l.failedKeys == networkIsDown || strings.Contains(replies[0].Err, unreached) {
 			return 0, &refusal{node: l.from.Address, command: command, reply: refused, timedOut: l.timedOut}
 		}
