@@ -8,28 +8,46 @@
 // perhaps multi.go (queueing), and then runs the function of its command. Commands access the keyspace only through
 // key_access.go, which handles expiry, WATCH and propagation.
 //
-// Files are named after a family of commands and begin with its rows of the table:
+// Files are named after a family of commands. In this map, NAME* stands for NAME.go and all files NAME_*.go.
 //
-//	table_*        columns of the command table: keys, flags, arguments, help; table.go lists the families
-//	key_*          keys of any type: expiry, scanning, sorting, DUMP and RESTORE
-//	string_*, list_*, set_*, zset_*, hash_*, stream_*, array_*, vset_*, geo_*, hyperloglog
-//	               types of values: TYPE.go has the basic commands, the others what their name says
-//	pubsub_*, multi, script_*
-//	               channels and keyspace notifications, transactions, EVAL and FUNCTION
-//	cluster_*      CLUSTER: cluster.go has queries, cluster_admin.go changes, cluster_topology.go SLOTS and SHARDS
-//	cluster_move_* atomic slot migration
-//	redirect_*, migrate
-//	               redirections, and moving keys to another node
-//	replication_*  replication stream and full synchronization
-//	snapshot_*, aof_*
-//	               persistence
-//	blocking_*     clients that wait: for a key, for a pause to end, for replicas
-//	client_*, connection, acl_*
-//	               sessions, client-side caching, users
-//	info_*, latency_*, memory, slowlog, monitor, doctor, command
-//	               introspection
-//	eviction_*     maxmemory
-//	dialect_*      differences between releases of Redis and Valkey
-//	debug_*, inject
-//	               commands for tests of servers and clients
+// The engine:
+//
+//	engine, host, session    the Engine, what it needs from the node, and the state of a client
+//	request, dispatch        command lookup and prefetching; the checks before a command runs
+//	redirect*                routing: the facts, the decision table, the replies MOVED and ASK
+//	table*                   the command table: keys, flags, syntax, help; table.go lists the families
+//	args*, errors            parsers of arguments; error replies
+//	blocking*                clients that wait: for a key, for a pause to end, for a key to be migrated
+//	dialect*, rename_command differences between releases of Redis and Valkey; the option rename-command
+//	defect*, inject          deliberate errors that need more than an `if`; errors that tests of clients inject
+//
+// Data, where TYPE.go has the basic commands:
+//
+//	string*, list*, set*     SET is in string_set.go, SADD in set.go
+//	zset*, hash*, stream*    sorted sets, hashes, streams
+//	array*, vset*            arrays, vector sets
+//	geo*, hyperloglog        positions in sorted sets, counters in strings
+//	key*                     keys of any type: expiry, SCAN, SORT, OBJECT, DUMP and RESTORE
+//	database, eviction*      several databases; maxmemory
+//	multi, script*           transactions; EVAL and FUNCTION
+//	pubsub*                  channels and keyspace notifications
+//
+// Cluster, replication and persistence:
+//
+//	cluster*                 CLUSTER: cluster.go has queries, cluster_admin.go changes, cluster_topology.go SLOTS
+//	                         and SHARDS, cluster_atomic.go and the files named after it atomic slot migration
+//	migrate                  MIGRATE
+//	replication*, waitaof    PSYNC, REPLCONF, REPLICAOF, ROLE, FAILOVER, WAIT; WAITAOF
+//	snapshot*, aof*, loading RDB files; the append-only file; the state while one of them is loaded
+//
+// Connections and the server:
+//
+//	connection*              PING, SELECT, RESET, HELLO, AUTH, ASKING, READONLY
+//	client*, acl*            CLIENT and client-side caching; users
+//	config, time, shutdown   CONFIG, TIME, SHUTDOWN
+//	command, module          COMMAND, MODULE
+//	info*, memory, doctor    INFO; MEMORY; LATENCY DOCTOR, MEMORY DOCTOR and LOLWUT
+//	latency*, monitor        LATENCY, MONITOR
+//	slowlog, commandlog      SLOWLOG, COMMANDLOG
+//	hotkeys, debug*          HOTKEYS, DEBUG
 package command
