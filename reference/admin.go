@@ -118,7 +118,7 @@ func (c *Cluster) otherNode(not *Node) (*Node, error) {
 			return n, nil
 		}
 	}
-	return nil, errors.New("no other node runs")
+	return nil, errors.New("no other node is running")
 }
 
 // isPrimary reports whether a node is a primary.

@@ -28,7 +28,7 @@ func (c *Cluster) wait(ctx context.Context, what string, problem func(context.Co
 		ctx, cancel = context.WithTimeoutCause(ctx, patience, fmt.Errorf("not within %v", patience))
 		defer cancel()
 	}
-	last := errors.New("nobody was asked")
+	last := errors.New("no node was queried")
 	for {
 		began := time.Now()
 		now := problem(ctx)
@@ -84,7 +84,7 @@ func (c *Cluster) disagreement(ctx context.Context) error {
 		}
 	}
 	if first == nil {
-		return errors.New("no node runs")
+		return errors.New("no node is running")
 	}
 	agreed := views[first].summary(views)
 	for n, v := range views {
@@ -94,7 +94,7 @@ func (c *Cluster) disagreement(ctx context.Context) error {
 			case !known, strings.Contains(line.flags, "handshake"):
 				return fmt.Errorf("node %s does not know %s", n.addr, m.addr)
 			case strings.Contains(line.flags, "fail"):
-				return fmt.Errorf("node %s takes %s for failed", n.addr, m.addr)
+				return fmt.Errorf("node %s has marked %s as failed", n.addr, m.addr)
 			case line.link != "connected": // without a link there are no votes
 				return fmt.Errorf("node %s has no link to %s", n.addr, m.addr)
 			}
@@ -110,7 +110,7 @@ func (c *Cluster) disagreement(ctx context.Context) error {
 func (c *Cluster) ownerThatIsDown(v view) error {
 	for _, n := range c.Nodes() {
 		if line := v.lines[n.lastID()]; !n.answers() && line.isPrimary() && line.slots != "" {
-			return fmt.Errorf("the slots %s are those of node %s, which does not run", line.slots, n.addr)
+			return fmt.Errorf("the slots %s belong to node %s, which is not running", line.slots, n.addr)
 		}
 	}
 	return nil

@@ -378,7 +378,7 @@ func TestWaitAgreedSaysWhatIsWrong(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	if err := c.WaitAgreed(ctx); err == nil ||
-		!strings.Contains(err.Error(), "0-5460 are those of node "+c.Nodes()[0].Addr()) {
+		!strings.Contains(err.Error(), "0-5460 belong to node "+c.Nodes()[0].Addr()) {
 		t.Errorf("%v", err)
 	}
 }

@@ -38,7 +38,7 @@ func (n *Node) writeMap(file nodesconf.File) error {
 	}
 	if _, err := os.Stat(path); err == nil {
 		return fmt.Errorf(
-			"starting a cluster: %s is there already: choose another folder, or start the nodes without forming a "+
+			"starting a cluster: %s already exists: choose another folder, or start the nodes without forming a "+
 				"cluster", path)
 	}
 	if err := os.WriteFile(path, file.Append(nil), 0o644); err != nil {

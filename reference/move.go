@@ -40,7 +40,7 @@ type part struct {
 // BeginMove opens slots without moving keys: IMPORTING on the new owner, MIGRATING on the old ones.
 func (c *Cluster) BeginMove(ctx context.Context, to *Node, first, last int) (*Move, error) {
 	if first < 0 || last >= slot.Count || first > last {
-		return nil, fmt.Errorf("moving the slots %d-%d: there are 0 to %d", first, last, slot.Count-1)
+		return nil, fmt.Errorf("moving the slots %d-%d: slots range from 0 to %d", first, last, slot.Count-1)
 	}
 	m := &Move{cluster: c, to: to}
 	if err := m.findOwners(ctx, first, last); err != nil {
@@ -86,7 +86,7 @@ func (m *Move) findOwners(ctx context.Context, first, last int) error {
 			continue
 		}
 		if ids[id] == nil {
-			return fmt.Errorf("their owner %s is not a node of ours", id)
+			return fmt.Errorf("their owner %s is not a node of this cluster", id)
 		}
 		m.parts = append(m.parts, part{ids[id], id, slots})
 	}
@@ -149,7 +149,7 @@ func (m *Move) owner(key string) (*Node, error) {
 			return p.from, nil
 		}
 	}
-	return nil, fmt.Errorf("moving key %q: its slot %s is not on its way", key, s)
+	return nil, fmt.Errorf("moving key %q: its slot %s is not being migrated", key, s)
 }
 
 // migrate moves keys of one slot from one node to another.

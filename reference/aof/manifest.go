@@ -88,9 +88,9 @@ func (m *Manifest) parseLine(line []byte) error {
 	}
 	switch {
 	case !isFileName(f.Name):
-		return fmt.Errorf("%s: %q is no name of a file in this folder", invalidFormat, f.Name)
+		return fmt.Errorf("%s: %q is not the name of a file in this folder", invalidFormat, f.Name)
 	case f.Seq <= 0:
-		return fmt.Errorf("%s: seq is no number above 0", invalidFormat)
+		return fmt.Errorf("%s: seq is not a positive number", invalidFormat)
 	case kind == "b" && m.Base.Name != "":
 		return fmt.Errorf("%s: a second base file", duplicateBase)
 	case kind == "b":

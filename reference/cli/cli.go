@@ -121,7 +121,7 @@ func portFromEnvironment(cmd *cobra.Command) error {
 		return nil
 	}
 	if err := flag.Value.Set(text); err != nil {
-		return fmt.Errorf("%s=%s: it must be the number of a port", portVariable, text)
+		return fmt.Errorf("%s=%s: not a port number", portVariable, text)
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func check() *cobra.Command {
 			if err := cmp.Or(cobra.NoArgs(cmd, args), portFromEnvironment(cmd)); err != nil || port != 0 {
 				return err
 			}
-			return fmt.Errorf("which node? say its port with --port or in %s", portVariable)
+			return fmt.Errorf("the node's port is missing: set --port or %s", portVariable)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			const patience = 2 * time.Second
@@ -184,7 +184,7 @@ func start(controller Controller) *cobra.Command {
 	f := startFlags{controller: controller}
 	cmd := &cobra.Command{
 		Use:   "start",
-		Short: "Start a reference cluster in this process and keep it until Ctrl-C",
+		Short: "Start a reference cluster in this process and run it until Ctrl-C",
 		Example: "  clusterspec cluster start\n  clusterspec cluster start --primaries 5 --replicas 2 --port 7100 " +
 			"--option cluster-node-timeout=1000",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -266,13 +266,13 @@ func (f startFlags) clusterOptions() (reference.Options, error) {
 		o.Certificates = f.tls
 	}
 	if f.primaries < 1 || f.replicas < 0 {
-		return o, errors.New("a cluster needs at least one primary, and no less than 0 replicas")
+		return o, errors.New("a cluster needs at least one primary, and --replicas cannot be negative")
 	}
 	nodes := f.primaries * (1 + f.replicas)
 	if portMax := 65535 - reference.BusPortOffset; f.port < 0 || f.port+nodes-1 > portMax {
 		return o, fmt.Errorf(
-			"--port %d: %d nodes from there on do not fit below %d, and each needs the port %d above its own for the "+
-				"bus", f.port, nodes, portMax, reference.BusPortOffset)
+			"--port %d: the ports of %d nodes must be between 1 and %d, because each bus port is %d higher",
+			f.port, nodes, portMax, reference.BusPortOffset)
 	}
 	if f.bind != "127.0.0.1" {
 		o.Config["protected-mode"] = "no" // otherwise the other addresses would refuse clients

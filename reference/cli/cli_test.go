@@ -207,7 +207,7 @@ func TestInvalidCommandLines(t *testing.T) {
 		{"cluster bogus", usage, "bogus"},
 		{"cluster check", usage, "CLUSTERSPEC_PORT"},
 		{"cluster start --primaries 0", usage, "at least one primary"},
-		{"cluster start --port 55535", usage, "do not fit"},
+		{"cluster start --port 55535", usage, "must be between 1 and"},
 		{"cluster start --option nonsense", usage, "name=value"},
 		{"cluster start --option cluster-node-timout=1000", usage, `did you mean "cluster-node-timeout"?`},
 		{"cluster start --option cluster-node-timeout=soon", usage, "soon"},

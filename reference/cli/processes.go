@@ -161,7 +161,7 @@ const partCommand = "part"
 func part() *cobra.Command {
 	return &cobra.Command{
 		Use: partCommand, Hidden: true, Args: cobra.NoArgs,
-		Short: "Run nodes whose command lines come on standard input, until that ends",
+		Short: "Run the nodes whose command lines are on standard input, until it is closed",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			in := bufio.NewReader(cmd.InOrStdin())
 			text, err := in.ReadBytes('\n')
@@ -170,7 +170,7 @@ func part() *cobra.Command {
 			}
 			var lines [][]string
 			if err := json.Unmarshal(text, &lines); err != nil {
-				return fmt.Errorf("the command lines of the nodes: %w", err)
+				return fmt.Errorf("reading the command lines of the nodes: %w", err)
 			}
 			all := &dialGate{}
 			defer func() {

@@ -111,7 +111,7 @@ Several controllers (--peers) share the journal; if one fails, another takes ove
 	flags.BoolVar(&o.tlsSkipVerify, "tls-skip-verify", false, "accept any certificate of the nodes")
 	flags.StringVar(&o.apiCert, "api-cert", "",
 		"file with the controller's certificate; turns on TLS for API, web page and other controllers")
-	flags.StringVar(&o.apiKey, "api-key", "", "file with its private key")
+	flags.StringVar(&o.apiKey, "api-key", "", "file with the private key for --api-cert")
 	flags.StringVar(&o.apiClients, "api-clients", "",
 		"file with the certificate authority of clients and controllers, whose certificates replace tokens")
 	if connect != nil {
@@ -154,7 +154,7 @@ func (o *options) config(version string) (server.Config, error) {
 		return config, err
 	}
 	if _, err := strconv.ParseUint(o.id, 10, 32); err != nil || o.id == "0" {
-		return config, fmt.Errorf("--id %s: the controllers of a group have numbers from 1", o.id)
+		return config, fmt.Errorf("--id %s: a controller's id must be a positive number", o.id)
 	}
 	if o.form < 0 || o.replicas < 0 || o.form > 0 && o.form < 1+o.replicas {
 		return config, fmt.Errorf("--form %d --replicas %d: that is not enough for one primary with its replicas",
@@ -221,7 +221,7 @@ func (o *options) checkAddresses() error {
 				meant = "its port is missing; did you mean " + given.flag + " " + value + ":" +
 					map[string]string{"--cluster": "7100", "--listen": "7070", "--raft": "7071"}[given.flag] + "?"
 			}
-			return fmt.Errorf("%s %s is no address: %s", given.flag, value, meant)
+			return fmt.Errorf("%s %s is not an address: %s", given.flag, value, meant)
 		}
 	}
 	return nil
@@ -256,7 +256,7 @@ func (o *options) readPeers(config *server.Config) error {
 			return fmt.Errorf("--peers %q: write ID=HOST:PORT", peer)
 		}
 		if _, err := strconv.ParseUint(id, 10, 32); err != nil || id == "0" {
-			return fmt.Errorf("--peers %q: the controllers of a group have numbers from 1", peer)
+			return fmt.Errorf("--peers %q: a controller's id must be a positive number", peer)
 		}
 		if config.Peers[id] != "" {
 			return fmt.Errorf("--peers names controller %s twice", id)
@@ -285,7 +285,7 @@ func (o *options) readPeers(config *server.Config) error {
 func (o *options) readCertificates(config *server.Config) (err error) {
 	switch {
 	case (o.apiCert == "") != (o.apiKey == ""):
-		return errors.New("--api-cert and --api-key belong together: the certificate and its private key")
+		return errors.New("--api-cert and --api-key must be used together")
 	case o.apiCert == "" && o.apiClients != "":
 		return errors.New("--api-clients needs --api-cert and --api-key, because client certificates require TLS")
 	case o.apiCert != "":

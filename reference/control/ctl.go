@@ -52,7 +52,7 @@ func Ctl() *cobra.Command {
 	cmd.PersistentFlags().StringVar(&c.cacert, "cacert", "",
 		"file with the certificate authority of the controllers; turns on TLS")
 	cmd.PersistentFlags().StringVar(&c.cert, "cert", "", "file with a client certificate, instead of a token")
-	cmd.PersistentFlags().StringVar(&c.key, "key", "", "file with its private key")
+	cmd.PersistentFlags().StringVar(&c.key, "key", "", "file with the private key for --cert")
 	cmd.PersistentFlags().BoolVar(&c.json, "json", false, "print the JSON reply")
 	cmd.AddCommand(c.infoCommand(), c.nodesCommand(), c.moveCommand(), c.rebalanceCommand(), c.drainCommand(),
 		c.operationsCommand())
@@ -122,7 +122,7 @@ func (c *client) readToken() error {
 		c.address = "http://" + c.address
 	}
 	if at, err := url.Parse(c.address); err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https" {
-		return fmt.Errorf("--address %s is no address of a controller: write HOST:PORT or http://HOST:PORT", c.address)
+		return fmt.Errorf("--address %s is not an address: write HOST:PORT or http://HOST:PORT", c.address)
 	}
 	if c.tokenFile == "" {
 		return nil
@@ -173,7 +173,7 @@ func (c *client) call(ctx context.Context, method, path string, body, into any) 
 		return err
 	}
 	if err := json.Unmarshal(data, into); err != nil {
-		return fmt.Errorf("%s is no controller: %w", c.address, err)
+		return fmt.Errorf("%s is not a controller: %w", c.address, err)
 	}
 	return nil
 }
@@ -269,7 +269,7 @@ func (c *client) rebalanceCommand() *cobra.Command {
 		})
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if ways := []string{"slots", "keys", "memory", "load"}; !slices.Contains(ways, wish.Balance) {
-			return fmt.Errorf("--by %s: it is one of %s", wish.Balance, strings.Join(ways, ", "))
+			return fmt.Errorf("--by %s: must be one of %s", wish.Balance, strings.Join(ways, ", "))
 		}
 		return cobra.NoArgs(cmd, args)
 	}

@@ -19,9 +19,9 @@ func TestMisspeltCommandLines(t *testing.T) {
 		"control 127.0.0.1:7100":                            "control --cluster 127.0.0.1:7100",
 		"control --cluster 7100":                            "did you mean --cluster 127.0.0.1:7100?",
 		"control --cluster 127.0.0.1":                       "did you mean --cluster 127.0.0.1:7100?",
-		"control --cluster localhost:redis":                 "--cluster localhost:redis is no address",
+		"control --cluster localhost:redis":                 "--cluster localhost:redis is not an address",
 		"control --cluster OURS --listen 7070":              "did you mean --listen 127.0.0.1:7070?",
-		"control --cluster OURS --id one":                   "numbers from 1",
+		"control --cluster OURS --id one":                   "must be a positive number",
 		"control --cluster OURS --defect nonsense":          "keys-left-behind",
 		"control --cluster OURS --token-file absent":        "absent",
 		"control --cluster OURS --form 1":                   "not enough",
@@ -38,7 +38,7 @@ func TestMisspeltCommandLines(t *testing.T) {
 		"ctl nodes --address localhost:x":     "no address of a controller",
 		"ctl nodes --address ftp://OURS":      "no address of a controller",
 		"control --cluster OURS --zones db1=": "write HOST=ZONE",
-		"control --cluster OURS --raft OURS --peers one=OURS,1=OURS": "numbers from 1",
+		"control --cluster OURS --raft OURS --peers one=OURS,1=OURS": "must be a positive number",
 	} {
 		understood := false
 		root := &cobra.Command{Use: "clusterspec", SilenceUsage: true, SilenceErrors: true,

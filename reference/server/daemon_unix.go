@@ -26,14 +26,14 @@ func becomeDaemon(options *config.Config) error {
 	}
 	executable, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("going on in the background: %w", err)
+		return fmt.Errorf("starting the daemon: %w", err)
 	}
 	daemon := exec.Cmd{
 		Path: executable, Args: os.Args,
 		Env: append(os.Environ(), daemonMark+"=1"), SysProcAttr: &syscall.SysProcAttr{Setsid: true},
 	}
 	if err := daemon.Start(); err != nil {
-		return fmt.Errorf("going on in the background: %w", err)
+		return fmt.Errorf("starting the daemon: %w", err)
 	}
 	return daemon.Process.Release()
 }

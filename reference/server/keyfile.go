@@ -88,13 +88,13 @@ func decryptKey(der []byte, password string) ([]byte, error) {
 	if _, err := asn1.Unmarshal(der, &k); err != nil || k.Algorithm.ID.String() != pbes2 ||
 		k.Algorithm.Parameters.Derivation.ID.String() != pbkdf2ID {
 		return nil, errors.New(
-			"it is encrypted in a way that is not known here: write it anew with openssl pkcs8 -topk8 -v2 aes-256-cbc")
+			"its encryption is not supported: convert it with openssl pkcs8 -topk8 -v2 aes-256-cbc")
 	}
 	derivation, encryption := k.Algorithm.Parameters.Derivation.Parameters, k.Algorithm.Parameters.Encryption
 	newHash, keyBytes := derivationHashes[derivation.Hash.Algorithm.String()], keyCiphers[encryption.ID.String()]
 	if newHash == nil || keyBytes == 0 || derivation.Iterations > iterationsMax {
 		return nil, fmt.Errorf(
-			"its cipher %s is not known here: write it anew with openssl pkcs8 -topk8 -v2 aes-256-cbc", encryption.ID)
+			"its cipher %s is not supported: convert it with openssl pkcs8 -topk8 -v2 aes-256-cbc", encryption.ID)
 	}
 	secret, err := pbkdf2.Key(newHash, password, derivation.Salt, derivation.Iterations, keyBytes)
 	if err != nil {
@@ -104,7 +104,7 @@ func decryptKey(der []byte, password string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	wrong := errors.New("the password does not open it")
+	wrong := errors.New("the password is wrong")
 	if len(encryption.Vector) != aes.BlockSize || len(k.Data) == 0 || len(k.Data)%aes.BlockSize != 0 {
 		return nil, wrong
 	}

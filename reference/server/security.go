@@ -78,7 +78,7 @@ func newSecurity(o *config.Config) (*security, error) {
 // isTrusted verifies the certificate chain, but not the host name.
 func isTrusted(shown []*x509.Certificate, trusted *x509.CertPool) error {
 	if len(shown) == 0 {
-		return errors.New("the other node shows no certificate")
+		return errors.New("the other node has sent no certificate")
 	}
 	between := x509.NewCertPool()
 	for _, c := range shown[1:] {

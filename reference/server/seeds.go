@@ -264,5 +264,5 @@ func readAnswer(from *bufio.Reader) (string, error) {
 		}
 		return strings.TrimSuffix(string(text), "\r\n"), err
 	}
-	return "", errors.New("it does not speak the protocol of Redis")
+	return "", errors.New("it does not speak the Redis protocol")
 }

@@ -171,7 +171,7 @@ func (s *Server) listen() (client, bus []net.Listener, err error) {
 		return nil, nil, errors.New("port and tls-port are 0: a node of a cluster needs a port for clients")
 	case s.mainPort() == 0 && s.config.Bool("cluster-enabled") && s.config.Int("cluster-port") == 0:
 		return nil, nil,
-			errors.New("say cluster-port: the bus port is 10000 above the port that tls-cluster chooses, port or " +
+			errors.New("set cluster-port: the bus port is 10000 above the port that tls-cluster chooses, port or " +
 				"tls-port, which is 0")
 	case (port == 0 && tlsPort == 0 || s.config.String("bind") == "") && path == "":
 		return nil, nil,

@@ -112,7 +112,7 @@ func parseNode(line string) (Node, error) {
 	}
 	var err error
 	if node.Epoch, err = strconv.ParseUint(fields[6], 10, 64); err != nil {
-		return Node{}, fmt.Errorf("%q is no config epoch", shorten(fields[6]))
+		return Node{}, fmt.Errorf("%q is not a config epoch", shorten(fields[6]))
 	}
 	for _, field := range fields[8:] {
 		if err := node.addSlots(field); err != nil {
@@ -159,7 +159,7 @@ func (n *Node) addSlots(field string) error {
 	}
 	slot, err := parseSlot(number)
 	if !found || err != nil {
-		return fmt.Errorf("%q is no open slot", shorten(field))
+		return fmt.Errorf("%q is not an open slot", shorten(field))
 	}
 	if *into == nil {
 		*into = map[int]string{}
