@@ -33,7 +33,9 @@ const mainFolder = "steps/mutants/program"
 // Rules are patterns for the files below reference/ that are mutated.
 var Rules = []string{
 	"cluster/*.go", "bus/*.go", "nodesconf/*.go", "migration/*.go", "replication/*.go", "slot/*.go",
-	"command/{redirect,redirect_rules,cluster,cluster_admin,cluster_topology,migrate,key_expire,key_access,pubsub,multi,blocking,blocking_keys}.go",
+	"command/{redirect,redirect_reply,redirect_rules,cluster,cluster_admin,cluster_topology,migrate}.go",
+	"command/{key_expire,key_access,pubsub,multi,blocking,blocking_freeze,blocking_keys,blocking_pause}.go",
+	"command/{replication_replconf,replication_replicas,replication_role,replication_wait}.go",
 	"command/{replication,replication_fullsync,replication_propagate}.go", "node/{migrations,role,upstream}.go",
 }
 
