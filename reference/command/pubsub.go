@@ -366,10 +366,10 @@ func spublish(c *Call) {
 
 // publishToReplicas propagates the message to replicas, but not to the append-only file.
 func (c *Call) publishToReplicas() {
-	keeps := c.outgoing.excluded
+	excluded := c.outgoing.excluded
 	c.outgoing.excluded.fromFile = true
 	c.Rewrite(c.Args...)
-	c.outgoing.excluded = keeps
+	c.outgoing.excluded = excluded
 }
 
 // publishToCluster sends the message to other nodes. It copies the arguments, since a script reuses their memory.

@@ -97,13 +97,14 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 func (e *Engine) lookAtState(c *Call, f *facts) {
 	f.writes = c.flags.Has(Write)
 	f.asking = c.Session.Asking || c.Cmd.Flags.Has(AsksItself)
-	switch {
-	case e.Cluster.Up():
-	case f.channels:
-		f.down = !e.Config.Bool("cluster-allow-pubsubshard-when-down")
-	default:
-		f.down, f.readsWhenDown = true, e.Config.Bool("cluster-allow-reads-when-down")
+	if e.Cluster.Up() {
+		return
 	}
+	if f.channels {
+		f.down = !e.Config.Bool("cluster-allow-pubsubshard-when-down")
+		return
+	}
+	f.down, f.readsWhenDown = true, e.Config.Bool("cluster-allow-reads-when-down")
 }
 
 // lookAtOwner determines whether this node is the slot's owner or its replica, and whether a replica may serve.
