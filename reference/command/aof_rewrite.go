@@ -7,8 +7,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 )
 
-// Rewriting the append-only file. A new incremental file is started together with a snapshot (snapshot_saver.go). When the
-// snapshot is on disk, the two replace all earlier files. Until then a restart loads the earlier files.
+// Rewriting the append-only file. A new incremental file is started together with a snapshot (snapshot_saver.go).
+// When the snapshot is on disk, the two replace all earlier files. Until then a restart loads the earlier files.
 
 // rewriting is the state of rewrites.
 type rewriting struct {
@@ -133,8 +133,8 @@ func (e *Engine) mayRewrite() bool {
 // awaitsBase reports whether a shutdown by signal has to wait for the first base file, without which the append-only
 // file cannot be loaded. Clients of SHUTDOWN get an error instead.
 func (e *Engine) awaitsBase() bool {
-	return e.file.phase == fileBegins && e.file.rewrite.failures == 0 && e.shuttingDown != nil && !e.shuttingDown.how.Now &&
-		!e.shuttingDown.how.Force && len(e.shuttingDown.waiting) == 0
+	return e.file.phase == fileBegins && e.file.rewrite.failures == 0 && e.shuttingDown != nil &&
+		!e.shuttingDown.how.Now && !e.shuttingDown.how.Force && len(e.shuttingDown.waiting) == 0
 }
 
 // beginDueRewrite opens a new incremental file if a rewrite is due. Earlier commands go to the old one.

@@ -12,8 +12,8 @@ import (
 )
 
 // Atomic slot migration (docs/protocol/atomic-migration.md): its events and its end. cluster_atomic_send.go has the
-// source's part, cluster_atomic_receive.go the target's, cluster_atomic_valkey.go and cluster_atomic_redis.go the commands of
-// Valkey and Redis.
+// source's part, cluster_atomic_receive.go the target's, cluster_atomic_valkey.go and cluster_atomic_redis.go the
+// commands of Valkey and Redis.
 
 // slotMove is an atomic migration in which we are or were involved.
 type slotMove struct {

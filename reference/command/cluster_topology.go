@@ -29,7 +29,7 @@ type cachedReply struct {
 	placeholders []placeholder
 }
 
-// topologyKey is everything that SLOTS and SHARDS depend on, except for the holes.
+// topologyKey is everything that SLOTS and SHARDS depend on, except for the placeholders.
 type topologyKey struct {
 	version    uint64 // of the machine
 	clientView clientView
@@ -203,10 +203,10 @@ func shards(c *Call, m *cluster.Machine) {
 	c.Reply.Buf = append(b, r.bytes[from:]...)
 }
 
-// maxHealthBytes is the largest content of a hole.
+// maxHealthBytes is the largest content of a placeholder.
 const maxHealthBytes = len("$18\r\nreplication-offset\r\n:18446744073709551615\r\n$6\r\nhealth\r\n$7\r\nloading\r\n")
 
-// appendHealth writes the content of a hole. It is optimised, as each reply has many.
+// appendHealth writes the content of a placeholder. It is optimised, as each reply has many.
 func (e *Engine) appendHealth(b []byte, p *cluster.Peer) []byte {
 	offset := e.offset(p)
 	shown := offset
@@ -282,7 +282,7 @@ func (e *Engine) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
 	w.Array(0)
 }
 
-// writeShardsNode writes a node of CLUSTER SHARDS up to its hole.
+// writeShardsNode writes a node of CLUSTER SHARDS up to its placeholder.
 func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	plain, secured := p.Port, p.PlainPort
 	if e.Cluster.Secured() {

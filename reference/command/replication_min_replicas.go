@@ -13,7 +13,8 @@ type minReplicas struct {
 
 // secureWrites applies the options.
 func (e *Engine) secureWrites() {
-	e.minReplicas = minReplicas{int(e.Config.Int("min-replicas-to-write")), 1000 * e.Config.Millis("min-replicas-max-lag")}
+	e.minReplicas = minReplicas{int(e.Config.Int("min-replicas-to-write")),
+		1000 * e.Config.Millis("min-replicas-max-lag")}
 	if e.minReplicas.lag == 0 {
 		e.minReplicas.replicas = 0
 	}
@@ -28,7 +29,8 @@ func (e *Engine) lacksReplicas() bool {
 // goodReplicas counts the replicas with a recent ACK.
 func (e *Engine) goodReplicas() (n int) {
 	for _, s := range e.replicas {
-		if (s.Replica.Online || e.Defects.Has(defect.SyncingCounts)) && e.Now.Mono-s.Replica.AckAt <= e.minReplicas.lag {
+		if (s.Replica.Online || e.Defects.Has(defect.SyncingCounts)) &&
+			e.Now.Mono-s.Replica.AckAt <= e.minReplicas.lag {
 			n++
 		}
 	}

@@ -90,7 +90,7 @@ func (e *Engine) propagate(args ...[]byte) {
 		return
 	}
 	o := &e.outgoing
-	if o.excluded != (excludedTargets{}) && o.forFile == nil { // from here on, replicas and the file get different commands
+	if o.excluded != (excludedTargets{}) && o.forFile == nil { // replicas and the file differ from here on
 		o.forFile = new(changes)
 		*o.forFile = o.changes
 		o.forFile.buf = append([]byte(nil), o.buf...)

@@ -11,7 +11,7 @@ import (
 //
 //   - absent: the option would enable a missing feature. Only the default is accepted,
 //     and the error says what to do instead;
-//   - moot: the option is for tuning, or belongs to a feature that is off. Every valid value
+//   - noEffect: the option is for tuning, or belongs to a feature that is off. Every valid value
 //     is accepted, shown by CONFIG GET, and without effect. The log names those that were set.
 //
 // Options of later versions are in later.go, removed ones in retired.go.
@@ -37,8 +37,8 @@ func noEffect(kind Kind, name, fallback, why string) Param {
 		Moot: true, Doc: "no effect: " + why}
 }
 
-// mootInt is moot for a number with limits.
-func mootInt(least, most int64, name, fallback, why string) Param {
+// noEffectInt is noEffect for a number with limits.
+func noEffectInt(least, most int64, name, fallback, why string) Param {
 	p := noEffect(Int, name, fallback, why)
 	p.Min, p.Max = least, most
 	return p
@@ -64,11 +64,11 @@ var foreign = []Param{
 	noEffect(Bool, "replica-lazy-flush", "no", offLazy),
 	noEffect(Bool, "activedefrag", "no", offDefrag),
 	noEffect(Memory, "active-defrag-ignore-bytes", "104857600", offDefrag),
-	mootInt(0, 1000, "active-defrag-threshold-lower", "10", offDefrag),
-	mootInt(0, 1000, "active-defrag-threshold-upper", "100", offDefrag),
-	mootInt(1, 99, "active-defrag-cycle-min", "1", offDefrag),
-	mootInt(1, 99, "active-defrag-cycle-max", "25", offDefrag),
-	mootInt(1, noLimit, "active-defrag-max-scan-fields", "1000", offDefrag),
+	noEffectInt(0, 1000, "active-defrag-threshold-lower", "10", offDefrag),
+	noEffectInt(0, 1000, "active-defrag-threshold-upper", "100", offDefrag),
+	noEffectInt(1, 99, "active-defrag-cycle-min", "1", offDefrag),
+	noEffectInt(1, 99, "active-defrag-cycle-max", "25", offDefrag),
+	noEffectInt(1, noLimit, "active-defrag-max-scan-fields", "1000", offDefrag),
 	noEffect(Bool, "jemalloc-bg-thread", "yes", "memory is not jemalloc's"),
 	noEffect(Bool, "activerehashing", "yes", offTuning),
 	noEffect(Bool, "disable-thp", "yes", "there is no fork that huge pages would make slow"),
@@ -77,29 +77,30 @@ var foreign = []Param{
 	noEffect(Bool, "aof-disable-auto-gc", "no", "files that a rewrite has made obsolete are always removed"),
 
 	// Values.
-	mootInt(math.MinInt32, math.MaxInt32, "list-max-listpack-size", "-2", "a list is held in one way, whatever its size"),
-	mootInt(0, math.MaxInt32, "list-compress-depth", "0", "lists are not compressed"),
-	mootInt(0, noLimit, "set-max-listpack-entries", "128", "the limit of compact sets is fixed"),
-	mootInt(0, noLimit, "set-max-listpack-value", "64", "the limit of compact sets is fixed"),
-	mootEnum("sanitize-dump-payload", "every payload is checked", "no", "yes", "clients"),
-	mootInt(1, 10, "active-expire-effort", "1", offTuning),
+	noEffectInt(math.MinInt32, math.MaxInt32, "list-max-listpack-size", "-2",
+		"a list is held in one way, whatever its size"),
+	noEffectInt(0, math.MaxInt32, "list-compress-depth", "0", "lists are not compressed"),
+	noEffectInt(0, noLimit, "set-max-listpack-entries", "128", "the limit of compact sets is fixed"),
+	noEffectInt(0, noLimit, "set-max-listpack-value", "64", "the limit of compact sets is fixed"),
+	noEffectEnum("sanitize-dump-payload", "every payload is checked", "no", "yes", "clients"),
+	noEffectInt(1, 10, "active-expire-effort", "1", offTuning),
 
 	// Replication.
 	noEffect(Bool, "rdb-del-sync-files", "no", "a snapshot for a replica never touches the disk"),
 	noEffect(Bool, "repl-disable-tcp-nodelay", "no", "what is for replicas is sent at once"),
 	noEffect(Bool, "replica-announced", "yes", "this concerns Sentinel alone"),
-	mootInt(0, math.MaxInt32, "replica-priority", "100", "a cluster's election does not look at it"),
+	noEffectInt(0, math.MaxInt32, "replica-priority", "100", "a cluster's election does not look at it"),
 	noEffect(Bool, "replica-ignore-disk-write-errors", "no", "a replica always goes on when it cannot save a snapshot"),
-	mootEnum("propagation-error-behavior", "a replica names such errors in its log and goes on", "ignore", "panic",
+	noEffectEnum("propagation-error-behavior", "a replica names such errors in its log and goes on", "ignore", "panic",
 		"panic-on-replicas"),
 
 	// Modules.
-	mootEnum("enable-module-command", "there are no modules", "no", "yes", "local"),
+	noEffectEnum("enable-module-command", "there are no modules", "no", "yes", "local"),
 
 	// The process.
-	mootInt(0, math.MaxInt32, "hz", "10", "what is due is done when it is due"),
+	noEffectInt(0, math.MaxInt32, "hz", "10", "what is due is done when it is due"),
 	noEffect(Bool, "dynamic-hz", "yes", "what is due is done when it is due"),
-	mootInt(1, 128, "io-threads", "1", "one loop does all"),
+	noEffectInt(1, 128, "io-threads", "1", "one loop does all"),
 	noEffect(Bool, "io-threads-do-reads", "no", "one loop does all"),
 	noEffect(Bool, "crash-log-enabled", "yes", "a crash shows the stacks of all goroutines"),
 	noEffect(Bool, "crash-memcheck-enabled", "yes", "a crash shows the stacks of all goroutines"),
@@ -111,11 +112,11 @@ var foreign = []Param{
 	noEffect(String, "locale-collate", "", "SORT ALPHA and Lua compare bytes"),
 
 	// Network.
-	mootInt(0, math.MaxUint32, "socket-mark-id", "0", "sockets are not marked"),
+	noEffectInt(0, math.MaxUint32, "socket-mark-id", "0", "sockets are not marked"),
 }
 
-// mootEnum is moot for an enumeration; the first choice is the default.
-func mootEnum(name, why string, choices ...string) Param {
+// noEffectEnum is noEffect for an enumeration; the first choice is the default.
+func noEffectEnum(name, why string, choices ...string) Param {
 	p := noEffect(Enum, name, choices[0], why)
 	p.Choices = choices
 	return p

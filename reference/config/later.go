@@ -25,7 +25,7 @@ var later = hidden([]Param{
 	// Persistence and replication.
 	noEffect(Memory, "aof-load-corrupt-tail-max-size", "0",
 		"an append-only file is cut in the middle of a command, never before"),
-	mootEnum("rdb-version-check", "a snapshot is read if all that is in it is known", "strict", "relaxed"),
+	noEffectEnum("rdb-version-check", "a snapshot is read if all that is in it is known", "strict", "relaxed"),
 	noEffect(Bool, "dual-channel-replication-enabled", "no", "a full synchronization takes one connection"),
 	noEffect(Bool, "repl-rdb-channel", "no", "a full synchronization takes one connection"),
 	noEffect(Memory, "replica-full-sync-buffer-limit", "0", "a full synchronization takes one connection"),
@@ -80,8 +80,8 @@ var later = hidden([]Param{
 	noEffect(Int, "slowlog-entry-max-argc", "32", "the slow log cuts requests as always"),
 	noEffect(Int, "slowlog-entry-max-string-len", "128", "the slow log cuts requests as always"),
 	noEffect(Bool, "hide-user-data-from-log", "yes", "values are not logged"),
-	mootEnum("log-format", "the log has one form", "legacy", "logfmt", "json"),
-	mootEnum("log-timestamp-format", "the log has one form", "legacy", "iso8601", "milliseconds"),
+	noEffectEnum("log-format", "the log has one form", "legacy", "logfmt", "json"),
+	noEffectEnum("log-timestamp-format", "the log has one form", "legacy", "iso8601", "milliseconds"),
 
 	// The process and the network.
 	noEffect(Bool, "extended-redis-compatibility", "no", "a node always answers as Redis does"),
@@ -102,7 +102,7 @@ var later = hidden([]Param{
 	noEffect(String, "rdma-bind", "", "there is no RDMA"),
 	noEffect(Int, "rdma-rx-size", "1048576", "there is no RDMA"),
 	noEffect(Int, "rdma-completion-vector", "-1", "there is no RDMA"),
-	mootEnum("tls-auth-clients-user", "a client with a certificate logs in like any other", "off", "CN", "URI"),
+	noEffectEnum("tls-auth-clients-user", "a client with a certificate logs in like any other", "off", "CN", "URI"),
 	noEffect(Int, "tls-auto-reload-interval", "0", "CONFIG SET reads certificates again"),
 })
 

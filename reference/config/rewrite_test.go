@@ -94,8 +94,8 @@ func TestStockFile(t *testing.T) {
 			t.Errorf("%s is %q, want %q", name, got, want)
 		}
 	}
-	if moot := c.Moot(); len(moot) > 0 {
-		t.Errorf("these are no defaults: %v", moot)
+	if noEffect := c.Moot(); len(noEffect) > 0 {
+		t.Errorf("these are no defaults: %v", noEffect)
 	}
 }
 

@@ -36,8 +36,8 @@ var secure = []Param{
 	noEffect(String, "tls-ciphersuites", "", "TLS 1.3 has good ciphers only"),
 	noEffect(Bool, "tls-prefer-server-ciphers", "no", "the best cipher that both sides have is taken"),
 	noEffect(String, "tls-dh-params-file", "", "keys are agreed on by elliptic curves"),
-	mootInt(0, 1<<31-1, "tls-session-cache-size", "20480", whyNoSessionCache),
-	mootInt(0, 1<<31-1, "tls-session-cache-timeout", "300", whyNoSessionCache),
+	noEffectInt(0, 1<<31-1, "tls-session-cache-size", "20480", whyNoSessionCache),
+	noEffectInt(0, 1<<31-1, "tls-session-cache-timeout", "300", whyNoSessionCache),
 }
 
 // whyNoSessionCache is why there is no session cache.

@@ -53,11 +53,11 @@ func TestOverwriteFromItself(t *testing.T) {
 	}
 }
 
-func TestSetOfOtherKindsPanics(t *testing.T) {
-	for typ, name := range map[Kind]string{None: "none", ListType: "list", ZSetType: "zset", 99: "unknown"} {
+func TestSetOfOtherTypesPanics(t *testing.T) {
+	for typ, name := range map[Type]string{None: "none", ListType: "list", ZSetType: "zset", 99: "unknown"} {
 		t.Run(name, func(t *testing.T) {
 			defer func() {
-				if got := fmt.Sprint(recover()); !strings.Contains(got, "kind "+name) {
+				if got := fmt.Sprint(recover()); !strings.Contains(got, "type "+name) {
 					t.Errorf("panic: %s", got)
 				}
 			}()

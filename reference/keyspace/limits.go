@@ -29,8 +29,8 @@ type Limits struct {
 }
 
 // defaultLimits has Redis's defaults.
-var defaultLimits = Limits{HashEntries: 512, HashBytes: 64, Integers: 512, ZSetEntries: 128, ZSetBytes: 64, StreamEntries: 100,
-	StreamBytes: 4096, ArraySlice: 4096, ArraySparseMax: 10, ArraySparseMin: 5}
+var defaultLimits = Limits{HashEntries: 512, HashBytes: 64, Integers: 512, ZSetEntries: 128, ZSetBytes: 64,
+	StreamEntries: 100, StreamBytes: 4096, ArraySlice: 4096, ArraySparseMax: 10, ArraySparseMin: 5}
 
 // SetLimits sets the limits for values that are added or grow from now on.
 func (db *DB) SetLimits(l Limits) { db.limits = l }

@@ -68,7 +68,7 @@ func (p *partsOf) Key(key []byte, v Value) {
 func (p *partsOf) Part(r *Reading, enough func() bool) (complete bool) {
 	p.parts++
 	if r.Done == 0 {
-		p.copy = map[Kind]Object{ListType: NewList(), SetType: NewSet(), HashType: NewHash(),
+		p.copy = map[Type]Object{ListType: NewList(), SetType: NewSet(), HashType: NewHash(),
 			ZSetType: NewZSet()}[r.Kind]
 	}
 	for more := true; more && r.Done < r.Len; more = !enough() {

@@ -73,8 +73,8 @@ func TestRedisPayloads(t *testing.T) {
 	}
 }
 
-// TestRedisPayloadsOfKinds checks the rest of that table.
-func TestRedisPayloadsOfKinds(t *testing.T) {
+// TestRedisPayloadsOfTypes checks the rest of that table.
+func TestRedisPayloadsOfTypes(t *testing.T) {
 	for want, payload := range map[string]string{
 		"list [a 1]":      "12 01 02 0c 0c000000 0200 8161 02 0101 ff 0a00 94962b23ac17aa85",
 		"set [1 2]":       "0b 0c 02000000 02000000 0100 0200 0a00 6f7938b134eb202e",

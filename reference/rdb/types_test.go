@@ -44,8 +44,8 @@ func noise(n int) string {
 	return string(b)
 }
 
-// kindCommands returns commands that create values of each type and encoding, with the arguments after the key.
-func kindCommands() map[string][]string {
+// typeCommands returns commands that create values of each type and encoding, with the arguments after the key.
+func typeCommands() map[string][]string {
 	commands := map[string][]string{}
 	texts := elementTexts()
 	var short, members, scored, fields []string
@@ -82,10 +82,10 @@ func kindCommands() map[string][]string {
 	return commands
 }
 
-// TestKindsAgainstRedis reads payloads of every type from redis-server, and restores them there in our format.
-func TestKindsAgainstRedis(t *testing.T) {
+// TestTypesAgainstRedis reads payloads of every type from redis-server, and restores them there in our format.
+func TestTypesAgainstRedis(t *testing.T) {
 	redis := startRedis(t, t.TempDir(), "--enable-debug-command", "yes")
-	for name, command := range kindCommands() {
+	for name, command := range typeCommands() {
 		redis.do("DEL", "theirs", "ours")
 		redis.do(append([]string{command[0], "theirs"}, command[1:]...)...)
 		v, err := ParseDump([]byte(redis.do("DUMP", "theirs")))
@@ -389,12 +389,12 @@ func TestDamagedObjectsAgainstRedis(t *testing.T) {
 	}
 }
 
-// TestFilesWithKinds reads a file of redis-server with keys of every type, and starts another server with our version
+// TestFilesWithTypes reads a file of redis-server with keys of every type, and starts another server with our version
 // of it: the data sets are equal.
-func TestFilesWithKinds(t *testing.T) {
+func TestFilesWithTypes(t *testing.T) {
 	dir := t.TempDir()
 	redis := startRedis(t, dir, "--enable-debug-command", "yes")
-	for name, command := range kindCommands() {
+	for name, command := range typeCommands() {
 		redis.do(append([]string{command[0], name}, command[1:]...)...)
 		if len(name)%2 == 0 {
 			redis.do("PEXPIREAT", name, "9999999999999")

@@ -183,8 +183,8 @@ func (s *search) logUnreachable(seed string, err error) {
 	s.server.Do(func(*node.Node) { s.logOnce(seed, fmt.Sprintf("The seed %s does not answer yet: %v", seed, err)) })
 }
 
-// logOnce logs a message about a seed, unless it was the last one. It runs between two turns, because the log depends on
-// options.
+// logOnce logs a message about a seed, unless it was the last one. It runs between two turns, because the log depends
+// on options.
 func (s *search) logOnce(seed, text string) {
 	if len(s.logged) > loggedMax {
 		clear(s.logged) // for names whose addresses change all the time

@@ -211,7 +211,8 @@ func (c *Controller) slotProgress(ctx context.Context, in *struct {
 		if side.node == "" || side.keys == &answer.TotalKeys && answer.Source == answer.Target {
 			continue
 		}
-		replies, err := c.nodes.sendCommands(ctx, side.node, [][]string{{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(in.Slot)}})
+		replies, err := c.nodes.sendCommands(ctx, side.node,
+			[][]string{{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(in.Slot)}})
 		if err != nil {
 			answer.LastError = seen.Name(side.node) + " did not return its number of keys: " + err.Error()
 			continue

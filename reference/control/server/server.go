@@ -229,10 +229,11 @@ func (c *Controller) startEarly(ctx context.Context, spec *journal.Spec) {
 	seen := c.nodes.last()
 	for _, move := range spec.Moves {
 		for slot := range move.Slots.All() {
-			for _, tell := range [][2]string{{move.To, "IMPORTING " + seen.Owner[slot]},
+			for _, side := range [][2]string{{move.To, "IMPORTING " + seen.Owner[slot]},
 				{seen.Owner[slot], "MIGRATING " + move.To}} {
-				how, other, _ := strings.Cut(tell[1], " ")
-				_, _ = c.nodes.sendCommands(ctx, tell[0], [][]string{{"CLUSTER", "SETSLOT", strconv.Itoa(slot), how, other}})
+				how, other, _ := strings.Cut(side[1], " ")
+				_, _ = c.nodes.sendCommands(ctx, side[0],
+					[][]string{{"CLUSTER", "SETSLOT", strconv.Itoa(slot), how, other}})
 			}
 		}
 	}

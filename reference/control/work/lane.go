@@ -190,7 +190,8 @@ func (w *worker) sendToPrimary(node *topology.Member, commands [][]string) error
 // the target for keys that it does not have.
 func (w *worker) moveKeys(l *lane, slots topology.Slots, keysAtOnce *int) error {
 	for left := slots; ; {
-		replies, err := w.sendCommands(l.from, forEach(left, "CLUSTER", "GETKEYSINSLOT", "*", strconv.Itoa(*keysAtOnce))...)
+		replies, err := w.sendCommands(l.from,
+			forEach(left, "CLUSTER", "GETKEYSINSLOT", "*", strconv.Itoa(*keysAtOnce))...)
 		if err != nil {
 			return err
 		}
