@@ -35,8 +35,8 @@ func TestMisspeltCommandLines(t *testing.T) {
 		"ctl rebalance --by colour":           "slots, keys, memory, load",
 		"ctl nodes --token-file absent":       "absent",
 		"ctl pause":                           "accepts 1 arg(s)",
-		"ctl nodes --address localhost:x":     "no address of a controller",
-		"ctl nodes --address ftp://OURS":      "no address of a controller",
+		"ctl nodes --address localhost:x":     "is not an address",
+		"ctl nodes --address ftp://OURS":      "is not an address",
 		"control --cluster OURS --zones db1=": "write HOST=ZONE",
 		"control --cluster OURS --raft OURS --peers one=OURS,1=OURS": "must be a positive number",
 	} {
