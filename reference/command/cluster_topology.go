@@ -23,13 +23,13 @@ const protocols = newestProtocol - oldestProtocol + 1
 
 // cachedReply is a reply with its key.
 type cachedReply struct {
-	made  bool
-	from  topologyKey
-	bytes []byte
-	holes []hole
+	made         bool
+	from         topologyKey
+	bytes        []byte
+	placeholders []placeholder
 }
 
-// topologyKey is everything that SLOTS and SHARDS depend on, except for the holes.
+// topologyKey is everything that SLOTS and SHARDS depend on, except for the placeholders.
 type topologyKey struct {
 	version    uint64 // of the machine
 	clientView clientView
@@ -37,8 +37,8 @@ type topologyKey struct {
 	synced     bool // our own offset is not 0: until then SLOTS omits us as a replica
 }
 
-// hole is a position in SHARDS for fields that change often: a node's replication offset and health.
-type hole struct {
+// placeholder is a position in SHARDS for fields that change often: a node's replication offset and health.
+type placeholder struct {
 	at   int
 	peer *cluster.Peer
 }
@@ -193,9 +193,9 @@ func shards(c *Call, m *cluster.Machine) {
 		proto = oldestProtocol
 	}
 	r := c.reply(&c.topology.shards, proto, func(w *resp.Writer, r *cachedReply) { c.writeShards(w, r, m) })
-	c.Reply.Reserve(len(r.bytes) + len(r.holes)*maxHealthBytes)
+	c.Reply.Reserve(len(r.bytes) + len(r.placeholders)*maxHealthBytes)
 	b, from := c.Reply.Buf, 0
-	for _, h := range r.holes {
+	for _, h := range r.placeholders {
 		b = append(b, r.bytes[from:h.at]...)
 		b = c.appendHealth(b, h.peer)
 		from = h.at
@@ -203,10 +203,10 @@ func shards(c *Call, m *cluster.Machine) {
 	c.Reply.Buf = append(b, r.bytes[from:]...)
 }
 
-// maxHealthBytes is the largest content of a hole.
+// maxHealthBytes is the largest content of a placeholder.
 const maxHealthBytes = len("$18\r\nreplication-offset\r\n:18446744073709551615\r\n$6\r\nhealth\r\n$7\r\nloading\r\n")
 
-// appendHealth writes the content of a hole. It is optimised, as each reply has many.
+// appendHealth writes the content of a placeholder. It is optimised, as each reply has many.
 func (e *Engine) appendHealth(b []byte, p *cluster.Peer) []byte {
 	offset := e.offset(p)
 	shown := offset
@@ -250,7 +250,7 @@ func (e *Engine) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine)
 		w.Array(len(members[id]))
 		for _, p := range members[id] {
 			e.writeShardsNode(w, p)
-			r.holes = append(r.holes, hole{len(w.Buf), p})
+			r.placeholders = append(r.placeholders, placeholder{len(w.Buf), p})
 		}
 		if hasID {
 			w.BulkString("id")
@@ -282,7 +282,7 @@ func (e *Engine) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
 	w.Array(0)
 }
 
-// writeShardsNode writes a node of CLUSTER SHARDS up to its hole.
+// writeShardsNode writes a node of CLUSTER SHARDS up to its placeholder.
 func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	plain, secured := p.Port, p.PlainPort
 	if e.Cluster.Secured() {

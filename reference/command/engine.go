@@ -82,6 +82,7 @@ type Engine struct {
 	watched       map[string][]*Session
 	caches        caches
 	listed        map[slot.Slot][][]byte // for the defect MigratedStayListed
+	sharedFlags   sharedFlags            // for the defects AskingForAll and ReadOnlyForAll
 	countedTwice  int                    // for the defect AtomicCountsTwice
 	lastQueue     *queue                 // queue of the last transaction, whose memory is reused
 	caller        *Session               // session of the running request; nil between requests
@@ -108,16 +109,16 @@ type Engine struct {
 
 	vectorSets uint64 // number of vector sets created
 
-	eviction eviction
-	safety   safety
+	eviction    eviction
+	minReplicas minReplicas
 
-	saver   saver
-	file    appendOnly
-	loading *loading // nil unless a file is being loaded
-	loaded  loaded
-	ending  *ending // nil unless the node is shutting down
+	saver        saver
+	file         appendOnly
+	loading      *loading // nil unless a file is being loaded
+	loaded       loaded
+	shuttingDown *pendingShutdown // nil unless the node is shutting down
 
-	failover handover
+	failover pendingFailover
 
 	injections []*Injection
 
@@ -247,7 +248,7 @@ func (e *Engine) Start() {
 	e.startUsers()
 	e.startSaver()
 	e.scripts.start()
-	e.introduceToScripts()
+	e.setScriptRelease()
 	e.configure("")
 	e.Config.Subscribe(e.configure)
 	e.Config.Subscribe(e.switchFile)
@@ -330,8 +331,8 @@ func (e *Engine) Close(s *Session) {
 	if s.move != nil {
 		e.lostMove(s)
 	}
-	if e.ending != nil {
-		remove(&e.ending.waiting, s)
+	if e.shuttingDown != nil {
+		remove(&e.shuttingDown.waiting, s)
 	}
 	remove(&e.blocked, s)
 	remove(&e.parked, s)

@@ -53,15 +53,15 @@ func TestOverwriteFromItself(t *testing.T) {
 	}
 }
 
-func TestSetOfOtherKindsPanics(t *testing.T) {
-	for kind, name := range map[Kind]string{None: "none", ListKind: "list", ZSetKind: "zset", 99: "unknown"} {
+func TestSetOfOtherTypesPanics(t *testing.T) {
+	for typ, name := range map[Type]string{None: "none", ListType: "list", ZSetType: "zset", 99: "unknown"} {
 		t.Run(name, func(t *testing.T) {
 			defer func() {
-				if got := fmt.Sprint(recover()); !strings.Contains(got, "kind "+name) {
+				if got := fmt.Sprint(recover()); !strings.Contains(got, "type "+name) {
 					t.Errorf("panic: %s", got)
 				}
 			}()
-			set(New(), "k", Value{Kind: kind})
+			set(New(), "k", Value{Kind: typ})
 		})
 	}
 }

@@ -73,8 +73,8 @@ func TestRedisPayloads(t *testing.T) {
 	}
 }
 
-// TestRedisPayloadsOfKinds checks the rest of that table.
-func TestRedisPayloadsOfKinds(t *testing.T) {
+// TestRedisPayloadsOfTypes checks the rest of that table.
+func TestRedisPayloadsOfTypes(t *testing.T) {
 	for want, payload := range map[string]string{
 		"list [a 1]":      "12 01 02 0c 0c000000 0200 8161 02 0101 ff 0a00 94962b23ac17aa85",
 		"set [1 2]":       "0b 0c 02000000 02000000 0100 0200 0a00 6f7938b134eb202e",
@@ -123,13 +123,13 @@ func show(v keyspace.Value) string {
 
 // TestOtherTypes: unsupported types are detected.
 func TestOtherTypes(t *testing.T) {
-	for kind, name := range map[byte]string{7: "value of an unknown module", 29: "rate limiter", 200: "unknown",
+	for typ, name := range map[byte]string{7: "value of an unknown module", 29: "rate limiter", 200: "unknown",
 		8: "unknown"} {
-		_, err := ParseDump(sealed([]byte{kind, 0}))
+		_, err := ParseDump(sealed([]byte{typ, 0}))
 		var unsupported *UnsupportedError
 		if !errors.As(err, &unsupported) || !errors.Is(err, ErrFormat) ||
-			!strings.Contains(err.Error(), fmt.Sprintf("type %d (%s)", kind, name)) {
-			t.Errorf("%d: %v", kind, err)
+			!strings.Contains(err.Error(), fmt.Sprintf("type %d (%s)", typ, name)) {
+			t.Errorf("%d: %v", typ, err)
 		}
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
-// Atomic slot migration (docs/protocol/atomic-migration.md): its events and its end. cluster_move_send.go has the
-// source's part, cluster_move_receive.go the target's, cluster_move_valkey.go and cluster_move_redis.go the commands of
-// Valkey and Redis.
+// Atomic slot migration (docs/protocol/atomic-migration.md): its events and its end. cluster_atomic_send.go has the
+// source's part, cluster_atomic_receive.go the target's, cluster_atomic_valkey.go and cluster_atomic_redis.go the
+// commands of Valkey and Redis.
 
 // slotMove is an atomic migration in which we are or were involved.
 type slotMove struct {
@@ -91,16 +91,16 @@ func (e *Engine) moveOf(s slot.Slot) *slotMove {
 // applyEvent applies an event to a migration and carries out the actions.
 func (e *Engine) applyEvent(m *slotMove, event migration.Event) {
 	before := m.copyChannel()
-	say, do, err := m.Happened(e.Now.Wall, event)
+	sendCommand, do, err := m.Happened(e.Now.Wall, event)
 	if err != nil {
 		e.failMove(m, "Unexpected state machine transition: "+err.Error())
 		return
 	}
 	switch {
 	case event == migration.Copied:
-		e.say(before, say)
-	case say != "":
-		e.say(m.main, say)
+		e.sendCommand(before, sendCommand)
+	case sendCommand != "":
+		e.sendCommand(m.main, sendCommand)
 	}
 	switch do {
 	case migration.Copy:
@@ -117,8 +117,8 @@ func (e *Engine) applyEvent(m *slotMove, event migration.Event) {
 	}
 }
 
-// say sends a command to the other node.
-func (e *Engine) say(to *Session, words ...string) {
+// sendCommand sends a command to the other node.
+func (e *Engine) sendCommand(to *Session, words ...string) {
 	to.Reply.Buf = resp.AppendCommandStrings(to.Reply.Buf, append([]string{"CLUSTER", "SYNCSLOTS"}, words...)...)
 	e.sends(to)
 }
