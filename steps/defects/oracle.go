@@ -83,8 +83,7 @@ func (o *Oracle) ask(ctx context.Context, sound target.Target, features fs.FS, i
 	if o.server != nil {
 		servers = append(servers, o.server)
 	}
-	report, err := steps.Run(ctx,
-		steps.Options{Targets: servers, Features: features, IDs: ids, Parallel: scenariosAtOnce})
+	report, err := steps.Run(ctx, steps.Options{Targets: servers, Features: features, IDs: ids})
 	if err != nil {
 		return fmt.Errorf("running the scenarios without a defect: %w", err)
 	}
