@@ -27,8 +27,20 @@ type failure struct {
 	Waited string
 }
 
+// maxGotBytes limits what a failure quotes. A faulty server can reply with hundreds of megabytes, which would be in the
+// report several times.
+const maxGotBytes = 256 << 10
+
+// shownGot returns Got, or its beginning and its size if it is too long.
+func (f *failure) shownGot() string {
+	if len(f.Got) <= maxGotBytes {
+		return f.Got
+	}
+	return fmt.Sprintf("%s… (%d bytes in all)", strings.ToValidUTF8(f.Got[:maxGotBytes], ""), len(f.Got))
+}
+
 func (f *failure) Error() string {
-	text := fmt.Sprintf("expected %s, got %s", strings.Join(f.Want, " or "), f.Got)
+	text := fmt.Sprintf("expected %s, got %s", strings.Join(f.Want, " or "), f.shownGot())
 	if f.Node != "" {
 		text = "node " + f.Node + ": " + text
 	}

@@ -124,6 +124,13 @@ func TestBatches(t *testing.T) {
 	}
 }
 
+func TestSymptomIsShort(t *testing.T) {
+	got := symptomOf(&reports.Failure{Step: "Then x:\n| a |", Message: strings.Repeat("y", 10*maxSymptom)})
+	if want := "Then x: " + strings.Repeat("y", maxSymptom-9) + "…"; got != want {
+		t.Errorf("the symptom is %q", got)
+	}
+}
+
 // TestNoticed expects that only failed checks count.
 func TestNoticed(t *testing.T) {
 	for _, c := range []struct {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
@@ -152,8 +153,11 @@ func noticed(r *reports.Result) bool {
 	return len(r.Failure.Expected) > 0 || afterwards
 }
 
-// symptomOf returns the failed step without its table, and the failure.
+// maxSymptom limits the characters of a symptom, because the table has thousands and is saved after each mutant.
+const maxSymptom = 1000
+
+// symptomOf returns the failed step without its table, and the beginning of the failure.
 func symptomOf(f *reports.Failure) string {
 	step, _, _ := strings.Cut(f.Step, "\n")
-	return strings.TrimSuffix(step, ":") + ": " + f.Message
+	return text.OneLine(strings.TrimSuffix(step, ":")+": "+f.Message, maxSymptom)
 }
