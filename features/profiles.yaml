@@ -72,6 +72,12 @@
       because: A frame from the time before a replica took over makes it a replica again, and takes its slots away
       source: https://github.com/redis/redis/pull/13055
       fault: Redis before 7.4 and Valkey 7.2 can lose the owner of slots for a moment when a frame is late
+    - &postponed
+      ids: [failure/meanwhile/1]
+      because: If a frame from before a manual failover arrives last, the postponed writes find no owner of their slot
+      source: https://github.com/redis/redis/pull/13055
+      instead:
+        an error that begins with "MOVED": an error that begins with "MOVED" or "CLUSTERDOWN Hash slot not served"
     - &subreplica
       ids: [partition/frames/21, interop/partial/2, failure/diverged/1, failure/resync/1, failure/resync/4, failure/failover/13]
       because: >-
@@ -220,6 +226,7 @@
     - *lonely
     - *ownerless
     - *overtaken
+    - *postponed
     - *slotless
     - &retaken
       ids: [bus/claims/20]
@@ -255,6 +262,7 @@
     - *torn
     - *ownerless
     - *overtaken
+    - *postponed
     - *slotless
     - *retaken
     - &heldback
@@ -424,6 +432,7 @@
     - *torn
     - *ownerless
     - *overtaken
+    - *postponed
     - *heldback
     - *unsharded
     - *othershard

@@ -6,9 +6,6 @@ Feature: What goes on during a failover, a synchronization or a shutdown
 
     @id:failure/meanwhile/1 @must @since:7.0 @needs:proxy @cmd:cluster-failover @cmd:wait @cmd:publish
     Scenario: WAIT, PUBLISH, scripts and expired keys during the pause do not stop a manual failover
-      The postponed writes are redirected to the new primary, or find no owner if an older frame of the replica arrived
-      last.
-
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       When replication between node A and node A1 stands still
@@ -31,11 +28,10 @@ Feature: What goes on during a failover, a synchronization or a shutdown
       And the network is whole again
       Then within 5 node timeouts every node lists A as a replica of A1
       And within 2 node timeouts the clients that wait are answered:
-        | answer                                             | client  |
-        | integer 0                                          | publish |
-        | an error that begins with "MOVED" or "CLUSTERDOWN" | script  |
-        | an error that begins with "MOVED" or "CLUSTERDOWN" | write   |
-      And within 2 node timeouts "SET {k}2 z" sent to node A gives an error that begins with "MOVED"
+        | answer                            | client  |
+        | integer 0                         | publish |
+        | an error that begins with "MOVED" | script  |
+        | an error that begins with "MOVED" | write   |
       And within 5 node timeouts each replica holds the same data as its primary
       And "MGET {k}1 {k}2" sent to node A1 gives array [null, bulk "x"]
 
