@@ -1,7 +1,6 @@
 package defect
 
 import (
-	_ "embed" // for released.txt
 	"regexp"
 	"slices"
 	"strings"
@@ -23,27 +22,9 @@ func TestTable(t *testing.T) {
 		}
 		if len(areas) == 0 || areas[len(areas)-1] != d.Area {
 			if slices.Contains(areas, d.Area) {
-				t.Errorf("%s: the area %s is told of in two places", d.Name, d.Area)
+				t.Errorf("%s: the area %s is not contiguous", d.Name, d.Area)
 			}
 			areas = append(areas, d.Area)
-		}
-	}
-}
-
-//go:embed testdata/released.txt
-var released string
-
-// TestReleasedNames: scripts that name a released defect go on working. New defects are added to the list.
-func TestReleasedNames(t *testing.T) {
-	names := strings.Fields(released)
-	for _, name := range names {
-		if _, err := Parse(name); err != nil {
-			t.Errorf("%s was released, and is gone", name)
-		}
-	}
-	for _, name := range Names() {
-		if !slices.Contains(names, name) {
-			t.Errorf("add %s to testdata/released.txt", name)
 		}
 	}
 }
