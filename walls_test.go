@@ -35,13 +35,16 @@ func TestWalls(t *testing.T) {
 		for _, imported := range p.Imports {
 			own, isOurs := strings.CutPrefix(imported, module+"/")
 			if isOurs && isJudge(path) && within(own, "reference") {
-				t.Errorf("%s imports %s: the judge shares no code with the judged", path, own)
+				t.Errorf("%s imports %s: the harness must not import the reference", path, own)
 			}
 			if isOurs && within(path, "reference") && !within(own, "reference") {
 				t.Errorf("%s imports %s: the reference stands alone", path, own)
 			}
 			if isOurs && within(path, controlPlane) && !within(own, controlPlane) {
 				t.Errorf("%s imports %s: the control plane reaches a cluster by its clients' protocol alone", path, own)
+			}
+			if wall := wallInSteps(path, own); isOurs && wall != "" {
+				t.Errorf("%s imports %s: %s", path, own, wall)
 			}
 			if !isOurs && within(path, "reference") && !mayImport(path, imported) {
 				t.Errorf("%s imports %s: the reference is standard library only", path, imported)
@@ -58,14 +61,40 @@ func TestWalls(t *testing.T) {
 	}
 }
 
+// stepsLayers lists the packages of steps/internal. Each may import only those after it.
+var stepsLayers = []string{"topic", "step", "invariant", "world", "workload", "cluster", "model", "sample", "expect",
+	"parse", "verdict", "record", "show"}
+
+// wallInSteps says why a package of steps/internal must not import another package, or returns "".
+func wallInSteps(path, imported string) string {
+	layer := func(path string) int {
+		return slices.IndexFunc(stepsLayers, func(name string) bool { return within(path, "steps/internal/"+name) })
+	}
+	switch {
+	case !within(path, "steps/internal"):
+	case layer(path) < 0:
+		return "it has no place in stepsLayers"
+	case imported == "steps":
+		return "only the runner knows how scenarios are run"
+	case within(path, "steps/internal/topic") && within(imported, "steps/internal/topic"):
+		return "what topics share belongs in the world"
+	case within(imported, "steps/internal") && layer(imported) <= layer(path):
+		return "that is a higher layer"
+	}
+	return ""
+}
+
 // isJudge names the packages that decide what is right.
 func isJudge(path string) bool {
 	return within(path, "steps") || within(path, "bench") || within(path, "reports") ||
 		within(path, "compose") && path != "compose/target/embedded" && path != "compose/target/catalog"
 }
 
-// isPure names the packages that decide what the reference does.
+// isPure names the packages that decide what the reference does, and the harness's models of it.
 func isPure(path string) bool {
+	if within(path, "steps/internal/model") {
+		return true
+	}
 	shell := []string{"reference/server", "reference/cli", "reference/cmd", "reference/ports", "reference/oracle",
 		controlPlane + "/server", controlPlane + "/store"}
 	return within(path, "reference/") && path != controlPlane &&

@@ -18,42 +18,39 @@ import (
 	"github.com/clusterspec/clusterspec/steps"
 )
 
-// TestSteps keeps steps.md in line with the tables of sentences in package steps. They are read from its source, since
-// only godog gets them at run time; each is shown with a line of the features that uses it.
+// TestSteps keeps steps.md in line with the tables of sentences in steps/internal/topic. They are read from the source,
+// which has the names of tables and patterns; each is shown with a line of the features that uses it.
 func TestSteps(t *testing.T) {
-	src := readSource(t, "../steps", "../steps/catalogue")
+	topics := readTopics(t)
 	lines := featureLines(t)
 	var b strings.Builder
 	b.WriteString("# The steps of the features\n\nGenerated from the step tables by `go test ./docs -update`. " +
 		"Replace ‹angles› by a value; parts in [brackets] and the (s) of a plural are optional, and a/b is a choice. " +
 		"[scenarios.md](scenarios.md) describes nodes, replies and placeholders.\n")
-	chapter(t, &b, src, lines, "actions", "Actions", "Actions do something once. They follow Given, When or And.",
-		false)
-	chapter(t, &b, src, lines, "statements", "Statements",
+	chapter(t, &b, topics, lines, "Actions", "Actions do something once. They follow Given, When or And.", false)
+	chapter(t, &b, topics, lines, "Statements",
 		"Statements check something immediately, unless they begin with `within N node timeouts` (checked until it "+
 			"holds) or `for N node timeouts` (has to hold all the time).", true)
 	golden(t, "steps.md", b.String())
 }
 
-// chapter writes the tables that a method of World joins.
-func chapter(t *testing.T, b *strings.Builder, src *source, lines []string, method, title, intro string, waits bool) {
+// chapter writes the tables of actions or of statements.
+func chapter(t *testing.T, b *strings.Builder, topics []*source, lines []string, kind, intro string, waits bool) {
 	t.Helper()
-	fmt.Fprintf(b, "\n## %s\n\n%s\n", title, intro)
-	tables := src.tables(method)
-	if len(tables) == 0 {
-		t.Fatalf("World.%s joins no tables: has package steps changed its form?", method)
-	}
-	for _, table := range tables {
-		fmt.Fprintf(b, "\n### %s\n\n", heading(table))
-		b.WriteString(head("step", "example"))
-		for _, expr := range src.sentences(t, table) {
-			sentence, line := code(readable(t, expr)), example(t, lines, expr, waits)
-			text := row(sentence, code(line))
-			short := row(sentence, code(beginsWaiting.ReplaceAllString(line, "")))
-			if len(text) > widestRow && len(short) <= widestRow {
-				text = short
+	fmt.Fprintf(b, "\n## %s\n\n%s\n", kind, intro)
+	for _, src := range topics {
+		for _, table := range src.tables(kind) {
+			fmt.Fprintf(b, "\n### %s\n\n", heading(table))
+			b.WriteString(head("step", "example"))
+			for _, expr := range src.sentences(t, table) {
+				sentence, line := code(readable(t, expr)), example(t, lines, expr, waits)
+				text := row(sentence, code(line))
+				short := row(sentence, code(beginsWaiting.ReplaceAllString(line, "")))
+				if len(text) > widestRow && len(short) <= widestRow {
+					text = short
+				}
+				b.WriteString(text)
 			}
-			b.WriteString(text)
 		}
 	}
 }
@@ -121,15 +118,30 @@ func example(t *testing.T, lines []string, expr string, waits bool) string {
 	return found
 }
 
-// source is the code of package steps, as far as the sentences need it.
+// source is the code of a topic, as far as the sentences need it.
 type source struct {
-	values  map[string]ast.Expr // constants and variables by name
-	methods map[string]*ast.FuncDecl
+	values map[string]ast.Expr      // constants and variables by name
+	funcs  map[string]*ast.FuncDecl // and methods
+}
+
+// readTopics reads the packages of the list in steps/topics.go, in its order.
+func readTopics(t *testing.T) (topics []*source) {
+	t.Helper()
+	list, isList := readSource(t, "../steps").values["topics"].(*ast.CompositeLit)
+	if !isList {
+		t.Fatal("package steps has no list of topics: has it changed its form?")
+	}
+	for _, steps := range list.Elts {
+		name := steps.(*ast.SelectorExpr).X.(*ast.Ident).Name
+		topics = append(topics,
+			readSource(t, "../steps/catalogue", "../steps/internal/step", "../steps/internal/topic/"+name))
+	}
+	return topics
 }
 
 func readSource(t *testing.T, dirs ...string) *source {
 	t.Helper()
-	src := &source{values: map[string]ast.Expr{}, methods: map[string]*ast.FuncDecl{}}
+	src := &source{values: map[string]ast.Expr{}, funcs: map[string]*ast.FuncDecl{}}
 	var names []string
 	for _, dir := range dirs {
 		found, err := filepath.Glob(filepath.Join(dir, "*.go"))
@@ -151,14 +163,12 @@ func readSource(t *testing.T, dirs ...string) *source {
 	return src
 }
 
-// add keeps the package's constants, variables and methods.
+// add keeps the package's constants, variables and functions.
 func (src *source) add(file *ast.File) {
 	for _, declaration := range file.Decls {
 		switch d := declaration.(type) {
 		case *ast.FuncDecl:
-			if d.Recv != nil {
-				src.methods[d.Name.Name] = d
-			}
+			src.funcs[d.Name.Name] = d
 		case *ast.GenDecl:
 			for _, spec := range d.Specs {
 				if v, ok := spec.(*ast.ValueSpec); ok && len(v.Values) == len(v.Names) {
@@ -171,39 +181,34 @@ func (src *source) add(file *ast.File) {
 	}
 }
 
-// tables are the methods whose tables a method joins, in its order: return slices.Concat(w.a(), w.b()).
-func (src *source) tables(method string) []string {
-	var tables []string
-	ast.Inspect(src.methods[method], func(n ast.Node) bool {
-		call, isCall := n.(*ast.CallExpr)
-		if !isCall || len(call.Args) > 0 {
-			return true
-		}
-		if callee, isMethod := call.Fun.(*ast.SelectorExpr); isMethod {
-			tables = append(tables, callee.Sel.Name)
+// tables are the methods whose tables a topic joins, in its order: Actions: slices.Concat(t.a(), t.b()).
+func (src *source) tables(kind string) (tables []string) {
+	ast.Inspect(src.funcs["Steps"], func(n ast.Node) bool {
+		if method, is := n.(*ast.SelectorExpr); is && strings.HasSuffix(method.Sel.Name, kind) {
+			tables = append(tables, method.Sel.Name)
 		}
 		return true
 	})
 	return tables
 }
 
-// sentences are the expressions of a table, in its order: the first field of each row.
-func (src *source) sentences(t *testing.T, table string) []string {
+// sentences are the expressions of a table, in its order: the first argument of each step.Define that is not
+// deprecated.
+func (src *source) sentences(t *testing.T, table string) (exprs []string) {
 	t.Helper()
-	var exprs []string
-	ast.Inspect(src.methods[table], func(n ast.Node) bool {
-		list, isList := n.(*ast.CompositeLit)
-		if !isList || list.Type == nil {
+	ast.Inspect(src.funcs[table], func(n ast.Node) bool {
+		call, isCall := n.(*ast.CallExpr)
+		if !isCall {
 			return true
 		}
-		for _, element := range list.Elts {
-			sentence := element.(*ast.CompositeLit)
-			exprs = append(exprs, src.text(t, sentence.Elts[0]))
+		callee, isMethod := call.Fun.(*ast.SelectorExpr)
+		if isMethod && callee.Sel.Name == "Define" {
+			exprs = append(exprs, src.text(t, call.Args[0]))
 		}
-		return false
+		return !isMethod || callee.Sel.Name != "Deprecated"
 	})
 	if len(exprs) == 0 {
-		t.Fatalf("World.%s has no sentences", table)
+		t.Fatalf("%s has no sentences", table)
 	}
 	return exprs
 }
@@ -224,10 +229,10 @@ func (src *source) text(t *testing.T, e ast.Expr) string {
 	case *ast.Ident:
 		value := src.values[e.Name]
 		if value == nil {
-			t.Fatalf("package steps has no constant %s", e.Name)
+			t.Fatalf("the topic has no constant %s", e.Name)
 		}
 		return src.named(e.Name, src.text(t, value))
-	case *ast.SelectorExpr: // of the other package
+	case *ast.SelectorExpr: // of another package
 		return src.text(t, e.Sel)
 	case *ast.CallExpr:
 		if callee, ok := e.Fun.(*ast.SelectorExpr); ok && callee.Sel.Name == "Trim" {
@@ -238,7 +243,7 @@ func (src *source) text(t *testing.T, e ast.Expr) string {
 			return src.text(t, e.Args[0])
 		}
 	}
-	t.Fatalf("an expression of package steps has a form this test cannot read: %T", e)
+	t.Fatalf("the expression of a step has a form this test cannot read: %T", e)
 	return ""
 }
 
@@ -255,10 +260,10 @@ func (src *source) named(name, value string) string {
 
 // kinds are what the captures of the step tables mean to a writer, by their constant or their expression.
 var kinds = map[string]string{
-	"one": "A", "list": "A, B", "who": "who", "texts": `"a", "b"`, "pairs": "B1 after B, C1 after C",
+	"Node": "A", "Nodes": "A, B", "Who": "who", "Texts": `"a", "b"`, "pairs": "B1 after B, C1 after C",
 	`\d+`: "N", `[^"]*`: "text", `.+`: "…", `[A-Z]\d?`: "A", `[\d, -]+`: "ranges", `\w+`: "word",
 	`[a-z]+`: "word", `[a-z-]+`: "word", `[\d.]+`: "IP", `".*"`: `"bytes"`, `.*`: "text",
-	"library": "library", "slotRanges": "ranges",
+	"libraryName": "library", "slotRanges": "ranges",
 }
 
 // readable writes an expression for people.

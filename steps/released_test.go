@@ -10,13 +10,12 @@ import (
 // TestReleasedSentences expects every step that was released, as an action or as a statement. A step that is reworded
 // keeps its old sentence among the deprecated ones.
 func TestReleasedSentences(t *testing.T) {
-	w := newWorld(&pool{})
 	var now []string
-	for _, s := range slices.Concat(w.actions(), w.deprecatedActions()) {
-		now = append(now, "action "+s.expr)
+	for _, s := range allSteps().Actions {
+		now = append(now, "action "+s.Expr)
 	}
-	for _, s := range slices.Concat(w.statements(), w.deprecatedStatements()) {
-		now = append(now, "statement "+s.expr)
+	for _, s := range allSteps().Statements {
+		now = append(now, "statement "+s.Expr)
 	}
 	list, err := os.ReadFile("../.ci/released/sentences.txt")
 	if err != nil || len(list) == 0 {

@@ -12,36 +12,41 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/clients"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/topic/controller"
+	"github.com/clusterspec/clusterspec/steps/internal/topic/tool"
 )
 
 // abilities maps the names of @needs: tags to functions that check a started node. Each returns what is missing, or "".
 func abilities() map[string]func(context.Context, target.Node) string {
 	return map[string]func(context.Context, target.Node) string{
-		"kill":            requires[target.Killer]("kill a node"),
-		"stop":            requires[target.Stopper]("stop a node"),
-		"restart":         requires[target.Restarter]("restart a node"),
-		"pause":           requires[target.Pauser]("pause a node"),
-		"wipe":            requires[target.Wiper]("take away a node's files"),
-		"log":             requires[target.LogReader]("read a node's log"),
-		"nodes-conf":      requires[target.ConfReader]("read a node's nodes.conf"),
-		"nodes-conf-edit": requires[target.ConfWriter]("write a node's nodes.conf"),
-		"config":          configMissing,
-		"config-file":     configFileMissing,
-		"debug":           debugMissing,
-		"redis-cli":       redisCLIMissing,
-		"exporter":        exporterMissing,
-		"controller":      controllerMissing,
-		"puppet":          checkedAtStart,
-		"outsider":        checkedAtStart,
-		"proxy":           checkedAtStart,
-		"tls":             checkedAtStart,
-		"bus-port":        checkedAtStart,
-		"append-only":     checkedAtStart,
-		"full-disk":       requires[target.DiskFiller]("fill a node's disk"),
-		atomicMoves:       atomicMissing,
-		replicateNoOne:    replicateNoOneMissing,
-		clusterScan:       commandMissing(clusterScan),
-		hexpire:           commandMissing(hexpire),
+		"kill":              requires[target.Killer]("kill a node"),
+		"stop":              requires[target.Stopper]("stop a node"),
+		"restart":           requires[target.Restarter]("restart a node"),
+		"pause":             requires[target.Pauser]("pause a node"),
+		"wipe":              requires[target.Wiper]("take away a node's files"),
+		"log":               requires[target.LogReader]("read a node's log"),
+		"nodes-conf":        requires[target.ConfReader]("read a node's nodes.conf"),
+		"nodes-conf-edit":   requires[target.ConfWriter]("write a node's nodes.conf"),
+		"config":            configMissing,
+		"config-file":       configFileMissing,
+		"debug":             debugMissing,
+		"redis-cli":         tool.RedisCLIMissing,
+		"exporter":          tool.ExporterMissing,
+		"controller":        controller.ControllerMissing,
+		"puppet":            checkedAtStart,
+		"outsider":          checkedAtStart,
+		"proxy":             checkedAtStart,
+		"tls":               checkedAtStart,
+		"bus-port":          checkedAtStart,
+		"append-only":       checkedAtStart,
+		"full-disk":         requires[target.DiskFiller]("fill a node's disk"),
+		cluster.AtomicMoves: cluster.AtomicMissing,
+		replicateNoOne:      replicateNoOneMissing,
+		clusterScan:         commandMissing(clusterScan),
+		hexpire:             commandMissing(hexpire),
 	}
 }
 
@@ -61,7 +66,8 @@ func startupChecks() []startupCheck {
 		{topology: target.Topology{Neighbours: true}, abilities: []string{"puppet", "outsider", "proxy"}},
 		{topology: target.Topology{OwnDisks: true}, abilities: []string{"full-disk"}},
 		{topology: target.Topology{BusElsewhere: true}, abilities: []string{"bus-port"}},
-		{topology: target.Topology{Options: appendOnly}, abilities: []string{"append-only"}, lacks: appendOnlyMissing},
+		{topology: target.Topology{Options: cluster.AppendOnly}, abilities: []string{"append-only"},
+			lacks: appendOnlyMissing},
 		{secured: true, abilities: []string{"tls"}},
 	}
 }
@@ -76,7 +82,7 @@ func (t startupCheck) start(ctx context.Context, of target.Target) error {
 		defer kit.Close()
 		of = kit.Target(secure.Bare(of))
 	}
-	cluster, err := startNodes(ctx, of, t.topology)
+	cluster, err := cluster.StartNodes(ctx, of, t.topology)
 	if err != nil {
 		return err
 	}
@@ -95,7 +101,7 @@ func missingAtStart(ctx context.Context, t target.Target, options map[string]str
 	errs := make([]error, len(all))
 	var trying sync.WaitGroup
 	for i, try := range all {
-		try.topology.Nodes, try.topology.Options = 1, mergeOptions(options, try.topology.Options)
+		try.topology.Nodes, try.topology.Options = 1, cluster.MergeOptions(options, try.topology.Options)
 		trying.Go(func() {
 			errs[i] = try.start(ctx, t)
 		})
@@ -139,9 +145,6 @@ func configMissing(ctx context.Context, n target.Node) string {
 	return ""
 }
 
-// appendOnly is the option of nodes that need an append-only file.
-var appendOnly = map[string]string{"appendonly": "yes"}
-
 func appendOnlyMissing(ctx context.Context, n target.Node) string {
 	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "appendonly")
 	if value, known := reply.Get("appendonly"); err != nil || !known || value.Text != "yes" {
@@ -182,15 +185,14 @@ func missingInTarget(missing map[string]string) map[string]string {
 
 // Abilities that a release introduced. Their absence in an older server is not a fault.
 const (
-	atomicMoves    = "atomic-moves"
-	atomicSince    = "8.4"
 	replicateNoOne = "replicate-no-one"
 	clusterScan    = "clusterscan"
 	hexpire        = "hexpire"
 )
 
-var abilitySince = map[string]string{atomicMoves: atomicSince, replicateNoOne: "Valkey 9.0", clusterScan: "Valkey 9.1",
-	hexpire: "7.4"}
+var abilitySince = map[string]string{cluster.AtomicMoves: cluster.AtomicSince, replicateNoOne: "Valkey 9.0",
+	clusterScan: "Valkey 9.1",
+	hexpire:     "7.4"}
 
 // replicateNoOneMissing looks at the arity of CLUSTER REPLICATE, since the command itself would change a replica.
 func replicateNoOneMissing(ctx context.Context, n target.Node) string {
@@ -227,4 +229,32 @@ func missingAbilities(ctx context.Context, n target.Node) map[string]string {
 		}
 	}
 	return missing
+}
+
+// missingLibrary says why a library that a scenario needs is not available, or returns "".
+func missingLibrary(need string) string {
+	name, isLibrary := strings.CutPrefix(need, catalogue.LibraryNeed)
+	if !isLibrary {
+		return ""
+	}
+	l, err := clients.Find(name)
+	if err != nil {
+		return err.Error()
+	}
+	return l.Missing()
+}
+
+// lookForLibraries checks in parallel whether the libraries of all scenarios are installed.
+func lookForLibraries(chosen catalogue.Catalogue) {
+	needed := map[string]bool{}
+	for _, s := range chosen {
+		for _, need := range s.Needs {
+			needed[need] = true
+		}
+	}
+	var looking sync.WaitGroup
+	for need := range needed {
+		looking.Go(func() { missingLibrary(need) })
+	}
+	looking.Wait()
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/parse"
+	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
 // request is a request in the text of a scenario.
@@ -53,7 +55,7 @@ var implied = []struct {
 func requestsOf(s *catalogue.Scenario) []request {
 	var all []request
 	add := func(text, reply string) {
-		if args, err := splitCommand(placeholder.ReplaceAllString(text, "1")); err == nil {
+		if args, err := parse.Command(world.Placeholder.ReplaceAllString(text, "1")); err == nil {
 			all = append(all, request{words: args, expectedError: reply})
 		}
 	}
@@ -93,4 +95,18 @@ func requestsOf(s *catalogue.Scenario) []request {
 		}
 	}
 	return all
+}
+
+// namedTable matches the step, and namedRow the first column of its rows.
+var (
+	namedTable = regexp.MustCompile(`^\w+ clients send to node \S+:\n`)
+	namedRow   = regexp.MustCompile(`(?m)^\| \w+ `)
+)
+
+// withoutClients removes the names of the clients from the text of a step, so that requests are in the first column.
+func withoutClients(step string) string {
+	if !namedTable.MatchString(step) {
+		return step
+	}
+	return namedRow.ReplaceAllString(step, "")
 }

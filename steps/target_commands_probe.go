@@ -11,7 +11,11 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/show"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // This file checks once which of the needed commands a server has. Scenarios that need a missing one are skipped, so
@@ -25,20 +29,20 @@ const meetLimit = 3 * time.Second
 // tryMeeting introduces two nodes to each other. If CLUSTER MEET answers OK but has no effect, no cluster can form, and
 // the harness need not wait for one.
 func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (err error) {
-	started, err := startNodes(ctx, c.target, target.Topology{Nodes: 2, Options: options})
+	started, err := cluster.StartNodes(ctx, c.target, target.Topology{Nodes: 2, Options: options})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, started.Close()) }()
 	a, b := started.Nodes()[0], started.Nodes()[1]
-	other := &member{Node: b}
+	other := &cluster.Member{Node: b}
 	// some servers join the bus only after the first request
 	if _, err := target.Ask(ctx, b.Addr(), "CLUSTER", "NODES"); err != nil {
 		return err
 	}
-	reply, err := target.Ask(ctx, a.Addr(), other.meetArgs()...)
+	reply, err := target.Ask(ctx, a.Addr(), other.MeetArgs()...)
 	for began := time.Now(); err == nil; {
-		var list wireValue
+		var list wire.Value
 		if list, err = target.Ask(ctx, a.Addr(), "CLUSTER", "NODES"); strings.Count(strings.TrimSpace(list.Text),
 			"\n") > 0 || list.IsError() {
 			return nil
@@ -50,7 +54,7 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-time.After(pollInterval):
+		case <-time.After(cluster.PollInterval):
 		}
 	}
 	return nil // forming a cluster will report the error
@@ -78,14 +82,14 @@ func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Ca
 	asked := formingCommands(n)
 	for _, s := range chosen {
 		for _, r := range requestsOf(s) {
-			if r.revealsSupport() && !neverProbed.MatchString(commandName(r.words)) {
+			if r.revealsSupport() && !neverProbed.MatchString(show.CommandName(r.words)) {
 				asked = append(asked, r.words)
 			}
 		}
 	}
 	absent, there := map[string]string{}, map[string]bool{}
 	for _, args := range asked {
-		name := commandName(args)
+		name := show.CommandName(args)
 		if there[name] {
 			continue
 		}
@@ -93,7 +97,7 @@ func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Ca
 		if err != nil && ctx.Err() != nil {
 			return nil, err
 		}
-		if there[name] = missingCommandIn(args, reply) == ""; there[name] {
+		if there[name] = verdict.MissingCommandIn(args, reply) == ""; there[name] {
 			delete(absent, name)
 		} else {
 			absent[name] = reply.Brief()
@@ -109,8 +113,8 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 	}
 	needed := commandsToForm(s, c.static)
 	for _, r := range requestsOf(s) {
-		if !unknownCommand.MatchString(r.expectedError) {
-			needed = append(needed, commandName(r.words))
+		if !verdict.UnknownCommand.MatchString(r.expectedError) {
+			needed = append(needed, show.CommandName(r.words))
 		}
 	}
 	for _, tag := range s.Tags {
@@ -129,7 +133,7 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 // taggedCommand returns the command of a tag: "cluster-set-config-epoch" is CLUSTER SET-CONFIG-EPOCH.
 func taggedCommand(name string) string {
 	name = strings.ToUpper(name)
-	if container, command, found := strings.Cut(name, "-"); found && slices.Contains(containers, container) {
+	if container, command, found := strings.Cut(name, "-"); found && slices.Contains(show.Containers, container) {
 		return container + " " + command
 	}
 	return name

@@ -14,6 +14,10 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/expect"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
+	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
 // candidate is a target with all that the harness has found out about it.
@@ -40,12 +44,12 @@ func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *ca
 	defer cancel()
 	err := c.examine(ctx, o, p)
 	var unavailable *target.Unavailable
-	var start *startError
+	var start *verdict.StartError
 	switch {
 	case errors.As(err, &unavailable):
 		c.report.Reason = unavailable.Reason
 	case errors.As(err, &start):
-		c.report.Broken, c.report.Reason = true, start.err.Error()
+		c.report.Broken, c.report.Reason = true, start.Err.Error()
 	case err != nil:
 		c.report.Broken, c.report.Reason = true, err.Error()
 	default:
@@ -59,15 +63,15 @@ func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *ca
 }
 
 func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error) {
-	options := nodeOptions(o.nodeTimeout(c.report.Kind))
-	cluster, err := startNodes(ctx, c.target,
+	options := cluster.NodeOptions(o.nodeTimeout(c.report.Kind))
+	started, err := cluster.StartNodes(ctx, c.target,
 		target.Topology{Nodes: 1, Parts: catalogue.Shape{Primaries: 1}.Parts(), Options: options})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, cluster.Close()) }()
-	c.exists = target.IsExisting(cluster)
-	node := cluster.Nodes()[0]
+	defer func() { err = errors.Join(err, started.Close()) }()
+	c.exists = target.IsExisting(started)
+	node := started.Nodes()[0]
 	if reply, err := target.Ask(ctx, node.Addr(), "CLUSTER", "MYID"); err != nil {
 		return target.Unanswered(err)
 	} else if err := target.Refusal(node.Addr(), reply); err != nil {
@@ -80,7 +84,7 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 		if err := checkConcurrentClients(ctx, node); err != nil {
 			return err
 		}
-		c.static = target.IsGiven(cluster)
+		c.static = target.IsGiven(started)
 		if c.missingCommands, err = findMissingCommands(ctx, node, p.chosen); err != nil {
 			return err
 		}
@@ -103,7 +107,7 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	}
 	c.report.Lacks = missingInTarget(c.missing)
 	if c.nodeTimeout = o.nodeTimeout(c.report.Kind); !c.exists || !o.Destructive {
-		c.nodeTimeout = nodeTimeoutOf(ctx, node, c.nodeTimeout)
+		c.nodeTimeout = cluster.NodeTimeoutOf(ctx, node, c.nodeTimeout)
 	}
 	return c.describe(ctx, node, o.Profile, p.profiles)
 }
@@ -151,13 +155,13 @@ func checkCanFail(ctx context.Context, n target.Node) error {
 		return fmt.Errorf("the target cannot be tested: an unknown command was answered by %s and not by an error",
 			reply.Brief())
 	}
-	wrong, err := parseExpectation(`simple "PONG"`)
+	wrong, err := expect.Parse(`simple "PONG"`)
 	if err != nil {
 		return err
 	}
-	w := &World{}
-	if w.check(n.Name(), wrong.matches(reply), reply.String(), wrong.text) == nil {
-		return fmt.Errorf("the suite is broken: it accepted %s as %s", reply, wrong.text)
+	w := &world.World{}
+	if w.Check(n.Name(), wrong.Matches(reply), reply.String(), wrong.Text) == nil {
+		return fmt.Errorf("the suite is broken: it accepted %s as %s", reply, wrong.Text)
 	}
 	return nil
 }
@@ -172,7 +176,7 @@ func checkConcurrentClients(ctx context.Context, n target.Node) error {
 		if err != nil {
 			return err
 		}
-		bounded, cancel := context.WithTimeout(ctx, askLimit)
+		bounded, cancel := context.WithTimeout(ctx, cluster.AskLimit)
 		_, err = first.Do(bounded, "PING")
 		cancel()
 		if err == nil {

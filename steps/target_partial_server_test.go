@@ -17,6 +17,9 @@ import (
 	"github.com/clusterspec/clusterspec/features"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
+	"github.com/clusterspec/clusterspec/steps/internal/show"
 )
 
 // partialServer is a server under development: it has only the listed commands.
@@ -96,7 +99,7 @@ func (n *partialNode) serve() {
 func (n *partialNode) answer(args []string) string {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	name := commandName(args)
+	name := show.CommandName(args)
 	for _, known := range n.has {
 		if known != name {
 			continue
@@ -185,16 +188,13 @@ func TestWrongIDIsOneFault(t *testing.T) {
 // TestClusterWithoutMyID uses a running server that tells its id only in CLUSTER NODES, as miniredis does.
 func TestClusterWithoutMyID(t *testing.T) {
 	server := &partialServer{has: []string{"PING", "SET", "GET", "CLUSTER NODES"}, id: strings.Repeat("1", 40)}
-	started, err := server.Start(t.Context(), target.Topology{Nodes: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer started.Close()
+	p := cluster.NewPool(cluster.PoolOptions{Target: server, Exists: true}, nil)
+	defer p.Close()
 	alone := catalogue.Shape{Primaries: 1}
-	if c, err := adoptShared(t.Context(), started, alone, 0, true); err != nil || c.members[0].id != server.id {
+	if c, err := p.Share(t.Context(), alone, true); err != nil || c.Members[0].ID != server.id {
 		t.Errorf("as a guest: %v", err)
 	}
-	if c, err := adopt(t.Context(), started, alone); err == nil || !strings.Contains(err.Error(), "CLUSTER INFO") {
+	if c, err := p.Take(t.Context(), alone); err == nil || !strings.Contains(err.Error(), "CLUSTER INFO") {
 		t.Errorf("as its owner: %v, %v", c, err)
 	}
 }
@@ -203,10 +203,11 @@ func TestClusterWithoutMyID(t *testing.T) {
 func TestRecordingOfNodesThatDoNotForm(t *testing.T) {
 	server := &partialServer{has: []string{"PING", "SET", "GET", "CLUSTER MYID", "CLUSTER ADDSLOTS"},
 		id: strings.Repeat("1", 40), isDown: true}
-	var kept *Recording
+	var kept *record.Recording
 	o := Options{
 		Targets: []target.Target{server}, Features: features.FS, IDs: []string{"basics/get/2"}, Once: true,
-		formLimit: 200 * time.Millisecond, NodeTimeout: 100 * time.Millisecond, Record: func(r *Recording) { kept = r },
+		formLimit: 200 * time.Millisecond, NodeTimeout: 100 * time.Millisecond,
+		Record: func(r *record.Recording) { kept = r },
 	}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
@@ -214,7 +215,7 @@ func TestRecordingOfNodesThatDoNotForm(t *testing.T) {
 	if kept == nil || len(kept.Nodes) != 1 || kept.Nodes[0].Addr == "" {
 		t.Fatalf("%+v", kept)
 	}
-	if !slices.ContainsFunc(kept.Wire, func(s RecordedExchange) bool {
+	if !slices.ContainsFunc(kept.Wire, func(s record.RecordedExchange) bool {
 		return strings.HasPrefix(s.Reply.Text, "CLUSTERDOWN")
 	}) {
 		t.Errorf("the reply that kept it from forming is not among %d", len(kept.Wire))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // cannotRun returns a verdict and the reason if a scenario cannot run on the target, otherwise "".
@@ -33,7 +34,7 @@ func (c *candidate) cannotRun(s *catalogue.Scenario, o *Options) (reports.Verdic
 	}
 	if needed := neededPermission(s); c.exists && needed > o.permission() {
 		return o.lackVerdict(),
-			"the suite did not start this cluster, and the scenario would change it; " + needed.flag()
+			"the suite did not start this cluster, and the scenario would change it; " + needed.Flag()
 	}
 	return "", ""
 }
@@ -90,20 +91,12 @@ func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 	return &reports.Lack{Of: reports.LackLeave}
 }
 
-// lackError is an error that says what a scenario is missing.
-type lackError struct {
-	reports.Lack
-	error
-}
-
-func (l *lackError) Unwrap() error { return l.error }
-
 // lackIn returns the lack that made a scenario unsupported.
 func lackIn(x *reports.Result, err error) *reports.Lack {
 	if command := x.WaitsFor(); command != "" {
 		return &reports.Lack{Of: reports.LackServer, Name: command}
 	}
-	if l := (*lackError)(nil); errors.As(err, &l) {
+	if l := (*verdict.LackError)(nil); errors.As(err, &l) {
 		return &l.Lack
 	}
 	return nil

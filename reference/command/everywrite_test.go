@@ -14,7 +14,7 @@ var writesWithoutScenario = strings.Fields("cluster|flushslot function|flush fun
 
 // TestEveryWriteHasAScenario: the scenarios of interop/everywrite send every other command that may change keys.
 func TestEveryWriteHasAScenario(t *testing.T) {
-	text, err := os.ReadFile("../../steps/data_writes.txt")
+	text, err := os.ReadFile("../../steps/internal/topic/commands/writes.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestEveryWriteHasAScenario(t *testing.T) {
 	}
 	for _, cmd := range All() {
 		if cmd.Flags.Has(Write) && !slices.Contains(covered, cmd.Name) {
-			t.Errorf("steps/data_writes.txt has no story of %s", cmd.Name)
+			t.Errorf("steps/internal/topic/commands/writes.txt has no story of %s", cmd.Name)
 		}
 	}
 	for _, name := range covered {
