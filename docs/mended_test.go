@@ -16,25 +16,25 @@ import (
 	"github.com/clusterspec/clusterspec/steps"
 )
 
-// mendedArea is a part of features/mended.yaml.
-type mendedArea struct {
+// bugArea is a part of features/fixed-bugs.yaml.
+type bugArea struct {
 	About  string
 	Faults []struct {
-		Mended, Change, Fault string
-		Noticed               []string
-		None                  string // why nobody notices
-		Defect                string
+		Fixed, Change, Fault string
+		Noticed              []string
+		None                 string // why nobody notices
+		Defect               string
 	}
 }
 
-// TestMended keeps mended.md in line with the faults that servers had to mend, and those with the scenarios and the
+// TestMended keeps mended.md in line with the bugs that servers have fixed, and those with the scenarios and the
 // defects.
 func TestMended(t *testing.T) {
-	text, err := os.ReadFile("../features/mended.yaml")
+	text, err := os.ReadFile("../features/fixed-bugs.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var areas []mendedArea
+	var areas []bugArea
 	if err := yaml.Unmarshal(text, &areas); err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestMended(t *testing.T) {
 	for _, area := range areas {
 		fmt.Fprintf(&tables, "\n## %s\n\n%s", area.About, head("fixed in", "before, a node", "noticed by"))
 		for _, f := range area.Faults {
-			if !release.MatchString(f.Mended) || f.Change == "" || f.Fault == "" ||
+			if !release.MatchString(f.Fixed) || f.Change == "" || f.Fault == "" ||
 				(len(f.Noticed) == 0) == (f.None == "") {
 				t.Errorf("%q: a release, a change, the fault, and either who notices or why nobody does are needed",
 					f.Fault)
@@ -74,7 +74,7 @@ func TestMended(t *testing.T) {
 			if len(f.Noticed) > 0 {
 				noticed++
 			}
-			tables.WriteString(row(f.Mended, f.Fault, who))
+			tables.WriteString(row(f.Fixed, f.Fault, who))
 		}
 	}
 	golden(t, "mended.md", fmt.Sprintf(aboutMended, all, noticed)+tables.String())
@@ -95,7 +95,7 @@ A suite that should find new bugs has to find the old ones. These are %d bugs in
 candidates of Redis and Valkey had, and that are visible from outside. Scenarios notice %d of them. If a server fails one
 of these scenarios, it may be an old release, or have the same bug.
 
-[features/mended.yaml](../features/mended.yaml) has the same list with the change that fixed each bug, and the
+[features/fixed-bugs.yaml](../features/fixed-bugs.yaml) has the same list with the change that fixed each bug, and the
 [defect](defects.md) of the reference that does the same. The scenarios were seen to catch that defect; the old releases
 themselves were not run. Only bugs whose scenarios need a later version than Redis 7.2 have no defect, because the
 reference skips these scenarios by default.

@@ -12,6 +12,7 @@
 //	repeat.go               repetitions and retries; stalls.go repeats what failed while the machine stalled
 //	suite.go                runs godog on one target; formatter.go passes its results to the ledger
 //	topics.go               lists the topics, and registers their steps with godog
+//	topics_needs.go         reads what the steps of a scenario declare
 //	ledger.go               decides the verdicts; progress.go reports them
 //	queue.go                which scenario starts next; pace.go decides how many run at once
 //	host.go                 this machine's kernel and processor, for the report

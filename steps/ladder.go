@@ -84,12 +84,12 @@ func (p *plan) batches() []catalogue.Catalogue {
 
 // addBlocked adds the scenarios that have not run because the target lacks a command they need.
 func (c *candidate) addBlocked(report *reports.Report, chosen catalogue.Catalogue) {
-	judged := map[string]bool{}
+	listed := map[string]bool{}
 	for _, one := range report.Cases {
-		judged[one.ID] = true
+		listed[one.ID] = true
 	}
 	for _, s := range chosen {
-		if command := c.missingCommandFor(s); command != "" && !judged[s.ID] {
+		if command := c.missingCommandFor(s); command != "" && !listed[s.ID] {
 			report.Cases = append(report.Cases, s.Case)
 			report.Results = append(report.Results, reports.Result{
 				Case: s.ID, Target: c.report.Name,

@@ -28,7 +28,7 @@ func redisServer(t *testing.T) target.Target {
 	return server
 }
 
-func judgeAll(t *testing.T, o Options) *reports.Report {
+func runSuite(t *testing.T, o Options) *reports.Report {
 	t.Helper()
 	o.Features = features.FS
 	report, err := Run(t.Context(), o)
@@ -49,7 +49,7 @@ func judgeAll(t *testing.T, o Options) *reports.Report {
 func TestOraclePasses(t *testing.T) {
 	ids := []string{"distribution/slot", "redirection/moved/1", "redirection/moved/3", "migration/ask/4",
 		"migration/migrate/1", "failure/coverage/3", "setup/meet/1"}
-	report := judgeAll(t, Options{Targets: []target.Target{redisServer(t)}, IDs: ids})
+	report := runSuite(t, Options{Targets: []target.Target{redisServer(t)}, IDs: ids})
 	if counts := report.Counts(); counts[reports.Pass] != len(report.Cases) || len(report.Cases) < len(ids) {
 		t.Errorf("%v of %d", counts, len(report.Cases))
 	}
@@ -78,7 +78,7 @@ func TestExistingCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	ids := []string{"setup/nodes", "setup/info", "setup/slots", "distribution/keys/4", "redirection/moved/6"}
-	polite := judgeAll(t, Options{Targets: []target.Target{running}, IDs: ids})
+	polite := runSuite(t, Options{Targets: []target.Target{running}, IDs: ids})
 	var looked []string // scenarios that only read
 	for _, x := range polite.Results {
 		if x.Verdict == reports.Pass {
@@ -93,7 +93,7 @@ func TestExistingCluster(t *testing.T) {
 	if got, err := a.AskText(t.Context(), "GET", "hello"); got != "precious" {
 		t.Errorf("the cluster was changed without permission: %q, %v", got, err)
 	}
-	rude := judgeAll(t,
+	rude := runSuite(t,
 		Options{Targets: []target.Target{running},
 			IDs: []string{"setup/slots/1", "setup/slots/2", "distribution/keys/4"}, Destructive: true})
 	if counts := rude.Counts(); counts[reports.Pass] != len(rude.Cases) {

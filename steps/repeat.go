@@ -71,7 +71,7 @@ func runRepeatedly(
 			}
 			l := newLedger(c.report.Name, chosen, p)
 			l.profile = c.profile
-			judge(ctx, c, chosen, l, o)
+			runOnTarget(ctx, c, chosen, l, o)
 			return l.results()
 		})
 		for id, r := range settled {

@@ -21,9 +21,9 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
 )
 
-// TestGuest runs the suite on a cluster of 5 primaries, one of them without a replica, while others write to it. Their
-// keys must not change, nor any option or epoch.
-func TestGuest(t *testing.T) {
+// TestSharedCluster runs the suite on a cluster of 5 primaries, one of them without a replica, while others write to
+// it. Their keys must not change, nor any option or epoch.
+func TestSharedCluster(t *testing.T) {
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)

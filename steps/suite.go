@@ -35,8 +35,8 @@ type suite struct {
 	queue    *queue
 }
 
-// judge runs the scenarios that a target supports and records why the others cannot run.
-func judge(ctx context.Context, c *candidate, chosen catalogue.Catalogue, l *ledger, o *Options) {
+// runOnTarget runs the scenarios that a target supports and records why the others cannot run.
+func runOnTarget(ctx context.Context, c *candidate, chosen catalogue.Catalogue, l *ledger, o *Options) {
 	defer l.finish()
 	if !c.report.Joined {
 		return

@@ -26,7 +26,7 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"stop":              requires[target.Stopper]("stop a node"),
 		"restart":           requires[target.Restarter]("restart a node"),
 		"pause":             requires[target.Pauser]("pause a node"),
-		"wipe":              requires[target.Wiper]("take away a node's files"),
+		"wipe":              requires[target.Wiper]("delete a node's files"),
 		"log":               requires[target.LogReader]("read a node's log"),
 		"nodes-conf":        requires[target.ConfReader]("read a node's nodes.conf"),
 		"nodes-conf-edit":   requires[target.ConfWriter]("write a node's nodes.conf"),

@@ -5,11 +5,13 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/expect"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
+	"github.com/clusterspec/clusterspec/steps/internal/step"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
-// request is a request in the text of a scenario.
+// request is a request that a step of a scenario declares.
 type request struct {
 	words         []string
 	expectedError string // the error that the scenario expects, or ""
@@ -26,87 +28,57 @@ func (r request) revealsSupport() bool {
 	return !r.raw && !malformedRequest.MatchString(r.expectedError)
 }
 
-// Requests appear in steps in quotes, in the first column of a table, or as the command whose reply a step checks.
-var (
-	quotedRequest = regexp.MustCompile(`(?:sends |^\w+ )"([^"]+)" (?:sent )?to node \S+(?: gives (.*))?`)
-	tableRequest  = regexp.MustCompile(
-		`(?m)^\| (.+?) \| ((?:an? )?(?:error|simple|bulk|integer|array|null|map|push)\b.*) \|$`)
-	checkedCommand = regexp.MustCompile(
-		`^\w+ (?:within \d+ node timeouts? |for \d+ node timeouts? )?(CLUSTER (?:NODES|SLOTS|SHARDS|INFO|MYID)|CLUSTER KEYSLOT|INFO)\b`)
-	rawRequest         = regexp.MustCompile(`\*\d+\\r\\n\$\d+\\r\\n(\w+)\\r\\n`)
-	checksClusterNodes = regexp.MustCompile(
-		`\bnodes? [A-Z]\d?(, [A-Z]\d?)* (assigns?|lists?|knows?|marks?|names?) |^\w+ every (node (marks|lists|names|assigns)|line of CLUSTER NODES)`)
-)
+// rawCommand matches the name of the first command in quoted bytes.
+var rawCommand = regexp.MustCompile(`\*\d+\\r\\n\$\d+\\r\\n(\w+)\\r\\n`)
 
-// implied lists the steps that send a request without naming it.
-var implied = []struct {
-	sentence *regexp.Regexp
-	request  string
-}{
-	{regexp.MustCompile(`\bcluster client (writes|reads)\b`), "CLUSTER SLOTS"},
-	{regexp.MustCompile(`\bkey counts?\b|\bshare of the keys\b|\bas many keys\b`), "DBSIZE"},
-	{regexp.MustCompile(`\bCOUNTKEYSINSLOT (of|over)\b`), "CLUSTER COUNTKEYSINSLOT 0"},
-	{regexp.MustCompile(`\bGETKEYSINSLOT over\b`), "CLUSTER GETKEYSINSLOT 0 1"},
-	{regexp.MustCompile(`\bSCAN of\b`), "SCAN 0"},
-	{regexp.MustCompile(`\b(keys lies on the node|reads every key of its primary)\b`), "KEYS *"},
-}
-
-// requestsOf returns the requests that the steps of a scenario write out, check or imply.
-func requestsOf(s *catalogue.Scenario) []request {
-	var all []request
-	add := func(text, reply string) {
-		if args, err := parse.Command(world.Placeholder.ReplaceAllString(text, "1")); err == nil {
-			all = append(all, request{words: args, expectedError: reply})
-		}
-	}
-	errorIn := func(replies ...string) string {
-		for _, reply := range replies {
-			if strings.HasPrefix(reply, "error") || strings.HasPrefix(reply, "an error") {
-				return reply
+// requestsOf returns the requests that the steps of a scenario declare.
+func requestsOf(s *catalogue.Scenario) (all []request) {
+	last := -1 // the request whose reply the next step may check
+	for _, text := range s.Steps {
+		needs, before := needsOf(text), len(all)
+		for _, r := range needs.Requests {
+			if parsed, ok := parseRequest(r); ok && (r.Reply == "" || checksReply(r.Reply)) {
+				all = append(all, parsed)
 			}
 		}
-		return ""
-	}
-	for i, step := range s.Steps {
-		step = withoutClients(step)
-		if m := quotedRequest.FindStringSubmatch(step); m != nil {
-			next := ""
-			if i+1 < len(s.Steps) {
-				_, next, _ = strings.Cut(s.Steps[i+1], "the reply is ")
-			}
-			add(m[1], errorIn(m[2], next))
+		if len(all) > before {
+			last = len(all) - 1
 		}
-		for _, row := range tableRequest.FindAllStringSubmatch(step, -1) {
-			add(strings.ReplaceAll(row[1], `\|`, "|"), errorIn(row[2]))
+		if last >= 0 && needs.Reply != "" {
+			all[last].expect(needs.Reply)
 		}
-		if m := rawRequest.FindStringSubmatch(step); m != nil {
-			all = append(all, request{words: []string{m[1]}, raw: true})
-		}
-		if m := checkedCommand.FindStringSubmatch(step); m != nil {
-			add(strings.Replace(m[1], "KEYSLOT", "KEYSLOT key", 1), "")
-		}
-		if checksClusterNodes.MatchString(step) {
-			add("CLUSTER NODES", "")
-		}
-		for _, i := range implied {
-			if i.sentence.MatchString(step) {
-				add(i.request, "")
-			}
+		if len(all) == before {
+			last = -1
 		}
 	}
 	return all
 }
 
-// namedTable matches the step, and namedRow the first column of its rows.
-var (
-	namedTable = regexp.MustCompile(`^\w+ clients send to node \S+:\n`)
-	namedRow   = regexp.MustCompile(`(?m)^\| \w+ `)
-)
+// checksReply reports whether a cell of a table expects a particular reply, and not "anything" or "nothing yet".
+func checksReply(cell string) bool {
+	_, err := expect.Parse(world.Placeholder.ReplaceAllString(cell, "1"))
+	return err == nil && cell != "anything"
+}
 
-// withoutClients removes the names of the clients from the text of a step, so that requests are in the first column.
-func withoutClients(step string) string {
-	if !namedTable.MatchString(step) {
-		return step
+// parseRequest splits a declared request into words. It fails for bytes without a command, and for a mistake in the
+// scenario, which its step reports.
+func parseRequest(r step.Request) (parsed request, ok bool) {
+	if r.IsRaw {
+		m := rawCommand.FindStringSubmatch(r.Text)
+		if m == nil {
+			return parsed, false
+		}
+		return request{words: m[1:], raw: true}, true
 	}
-	return namedRow.ReplaceAllString(step, "")
+	words, err := parse.Command(world.Placeholder.ReplaceAllString(r.Text, "1"))
+	parsed.words = words
+	parsed.expect(r.Reply)
+	return parsed, err == nil
+}
+
+// expect notes the expected reply if it is an error.
+func (r *request) expect(reply string) {
+	if strings.HasPrefix(reply, "error") || strings.HasPrefix(reply, "an error") {
+		r.expectedError = reply
+	}
 }

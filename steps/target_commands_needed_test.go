@@ -80,3 +80,30 @@ func TestRequestsOfAScenario(t *testing.T) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
 }
+
+// TestNeedsFollowDeclarations has uses of steps whose words suggest other requests than they send.
+func TestNeedsFollowDeclarations(t *testing.T) {
+	for text, want := range map[string]string{
+		`Then each key is stored on the node that owns its slot, and nowhere else`:                     "KEYS",
+		`Then each of the keys lies on the node that owns its slot, and nowhere else`:                  "KEYS",
+		`Then every write command on node A that changes a key counts as a change since the last save`: "",
+		`Then within 2 node timeouts "TTL a" sent to node A gives integer -2`:                          "TTL",
+		`Then every running node lists A as a primary`:                                                 "CLUSTER NODES",
+		`Then nodes.conf of node A gives node B no hostname`:                                           "",
+		`When a client sends the bytes "*1\r\n$4\r\nPING\r\n" to node A`:                               "PING",
+		"When a client sends to node A:\n| command | reply |\n| EVAL \"\nreturn 1\" 0 | integer 1 |":   "EVAL",
+		"When clients send to node A:\n| client | command | reply |\n| x | BLPOP a 0 | nothing yet |\n" +
+			"| y | LPUSH a 1 | integer 1 |\n| x |  | array of 2 |": "LPUSH",
+		`When nothing defines this`: "",
+	} {
+		s := &catalogue.Scenario{}
+		s.Steps = []string{text}
+		var got []string
+		for _, r := range requestsOf(s) {
+			got = append(got, show.CommandName(r.words))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}

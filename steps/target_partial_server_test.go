@@ -30,7 +30,7 @@ type partialServer struct {
 	isDown bool
 }
 
-func (y *partialServer) Spec() string { return "exec:young" }
+func (y *partialServer) Spec() string { return "exec:partial" }
 func (y *partialServer) Kind() string { return "exec" }
 
 func (y *partialServer) Start(_ context.Context, t target.Topology) (target.Cluster, error) {
@@ -192,7 +192,7 @@ func TestClusterWithoutMyID(t *testing.T) {
 	defer p.Close()
 	alone := catalogue.Shape{Primaries: 1}
 	if c, err := p.Share(t.Context(), alone, true); err != nil || c.Members[0].ID != server.id {
-		t.Errorf("as a guest: %v", err)
+		t.Errorf("shared: %v", err)
 	}
 	if c, err := p.Take(t.Context(), alone); err == nil || !strings.Contains(err.Error(), "CLUSTER INFO") {
 		t.Errorf("as its owner: %v, %v", c, err)

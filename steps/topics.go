@@ -40,11 +40,16 @@ var topics = []func(*world.World) step.Topic{
 	security.Steps, tool.Steps, controller.Steps,
 }
 
-// stepsFor returns the steps of all topics for a scenario.
+// stepsFor returns the steps of all topics for a scenario, in all their wordings.
 func stepsFor(w *world.World) (all step.Topic) {
 	for _, steps := range topics {
 		t := steps(w)
-		all.Actions, all.Statements = append(all.Actions, t.Actions...), append(all.Statements, t.Statements...)
+		for _, s := range t.Actions {
+			all.Actions = append(all.Actions, s.Wordings()...)
+		}
+		for _, s := range t.Statements {
+			all.Statements = append(all.Statements, s.Wordings()...)
+		}
 	}
 	return all
 }

@@ -77,6 +77,10 @@ func TestEarlierSentences(t *testing.T) {
 		`a client that sends "SYNC" to node A receives a snapshot with its length that has "hello"`,
 		`a client that sends "REPLCONF rdb-only 1; PSYNC ? -1" to node A receives only a snapshot between two marks that ` +
 			`lacks "hello"`,
+		`the network is whole again`,
+		`node A turns away a client with a certificate of strangers`,
+		`node A serves a client in plain text`,
+		`every write command on node A that changes a key causes an event`,
 	} {
 		if found := definitionsOf(text); len(found) != 1 {
 			t.Errorf("%d steps are %q", len(found), text)

@@ -57,8 +57,8 @@ Feature: A suite in small
     @id:a/traffic/1 @must
     Scenario: clients at work
       Given a cluster of 3 primaries
-      And 2 clients write to and read from 6 keys whatever happens
-      And within 20 node timeouts every key is written anew
+      And 2 clients write to and read from 6 keys, and retry after any error
+      And within 20 node timeouts every key is written again
       And for 2 node timeouts every node reports cluster_state "ok"
       When the clients stop
       Then every node reports cluster_state "ok"

@@ -160,7 +160,7 @@ Feature: What clients see of an atomic migration
       And an atomic move of slots 866-866 from node A to node B begins
       Then within 1 node timeout node A says that the atomic move is under way
       And for 1 node timeout node A says that the atomic move is under way
-      When migration between node A and node B stands still
+      When migration between node A and node B is stalled
       And a client sends to node A:
         | command           | reply     |
         | PERSIST {hello}1  | integer 1 |
@@ -168,6 +168,6 @@ Feature: What clients see of an atomic migration
         | PERSIST {hello}3  | integer 1 |
         | PERSIST {hello}4  | integer 1 |
       Then for 3 node timeouts the key count of node C is 0
-      When the network is whole again
+      When all network faults are removed
       Then within 12 node timeouts node A says that the atomic move has succeeded
       And the key count of node B is 4

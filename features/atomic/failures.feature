@@ -97,7 +97,7 @@ Feature: Node failures during an atomic migration
       And "maxmemory" is set to "1" on node B
       When an atomic move of slots 860-869 from node A to node B begins
       And "maxmemory" is set to "0" on node B
-      Then within 10 node timeouts each of the keys lies on the node that owns its slot, and nowhere else
+      Then within 10 node timeouts each key is stored on the node that owns its slot, and nowhere else
 
   Rule: If the source stops or fails over to its replica, each key is in exactly one place
 
@@ -113,7 +113,7 @@ Feature: Node failures during an atomic migration
       When node A is killed
       Then within 10 node timeouts every running node lists A1 as a primary
       And within 10 node timeouts every running node reports cluster_state "ok"
-      And within 10 node timeouts each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And within 10 node timeouts each key has the value and the expiry it had, and is stored only on the owner of its slot
 
     @id:atomic/source-fails/2 @must @needs:atomic-moves @cmd:cluster-failover
     Scenario: No key is lost or duplicated in a manual failover of the source of an atomic migration
@@ -126,7 +126,7 @@ Feature: Node failures during an atomic migration
       And for 1 node timeout node A says that the atomic move is under way
       When a client sends "CLUSTER FAILOVER" to node A1
       Then within 10 node timeouts every node lists A1 as a primary
-      And within 10 node timeouts each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And within 10 node timeouts each key has the value and the expiry it had, and is stored only on the owner of its slot
 
   Rule: The replicas of both sides have the same keys as their primaries, and hide the same keys
 
@@ -137,7 +137,7 @@ Feature: Node failures during an atomic migration
       And 3 clients write to and read from those slots without pause
       When slots 0-99 are moved atomically from node A to node B
       And the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And within 5 node timeouts each replica holds the same data as its primary
       And within 5 node timeouts the key counts of nodes A, A1 are 0
 
@@ -162,7 +162,7 @@ Feature: Node failures during an atomic migration
       Then within 5 node timeouts each replica holds the same data as its primary
       When node B is killed
       Then within 10 node timeouts every running node names B1 as the owner of slot 0
-      And within 5 node timeouts each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And within 5 node timeouts each key has the value and the expiry it had, and is stored only on the owner of its slot
 
     @id:atomic/replicas/4 @must @needs:atomic-moves
     Scenario: A replica that is added to the target during an atomic migration receives every key
@@ -188,7 +188,7 @@ Feature: Node failures during an atomic migration
       And node B is killed
       And node B is restarted
       Then within 10 node timeouts every node reports cluster_state "ok"
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
 
   Rule: The target keeps its own function libraries
 

@@ -12,7 +12,7 @@ Feature: Atomic migration of whole slots
       And a cluster client writes 400 keys of every kind of slots 0-99, some of which expire
       When slots 0-99 are moved atomically from node A to node B
       Then within 3 node timeouts every node counts 5361 slots of A, 5562 of B, 5461 of C
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
       And no node has an open slot
 
     @id:atomic/move/2 @must @needs:atomic-moves
@@ -23,7 +23,7 @@ Feature: Atomic migration of whole slots
       Then within 3 node timeouts every node counts 5450 slots of A, 5473 of B, 5461 of C
       And every node names B as the owner of slot 14
       And every node names A as the owner of slot 15
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
 
     @id:atomic/move/3 @must @needs:atomic-moves
     Scenario: An atomic migration can include slots without keys
@@ -40,7 +40,7 @@ Feature: Atomic migration of whole slots
       And within 3 node timeouts every node names B as the owner of slot 866
       And slots 860-869 are moved atomically from node B to node A
       Then within 3 node timeouts every node names A as the owner of slot 866
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
 
     @id:atomic/move/5 @must @needs:atomic-moves
     Scenario: A node without slots can be the target of an atomic migration
@@ -67,11 +67,11 @@ Feature: Atomic migration of whole slots
       And 4 clients write to and read from those slots without pause
       When slots 0-199 are moved atomically from node A to node B
       And the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no client read an older value than one it had seen acknowledged
       And the clients saw MOVED, and neither ASK nor TRYAGAIN
       And no client has waited longer than half a node timeout
-      And the keys of slots 0-199 lie on node B and nowhere else
+      And the keys of slots 0-199 are stored on node B and nowhere else
 
     @id:atomic/changes/5 @must @needs:atomic-moves @needs:config
     Scenario: No pipelined write is lost in an atomic migration from a source with I/O threads
@@ -82,7 +82,7 @@ Feature: Atomic migration of whole slots
       And 8 clients write to those slots in pipelines without pause
       When slots 0-199 are moved atomically from node A to node B
       And the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
 
     @id:atomic/changes/2 @must @needs:atomic-moves
     Scenario: Write commands of every kind during an atomic migration reach the target

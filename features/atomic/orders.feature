@@ -52,7 +52,7 @@ Feature: Starting and cancelling an atomic migration
       And slots 5461-5470 are moved atomically from node B to node A
       Then within 5 node timeouts every node names A as the owner of slot 5465
       And within 5 node timeouts every node names B as the owner of slot 5
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
 
     @id:atomic/once/2 @must @needs:atomic-moves @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT is refused for a slot in an atomic migration
@@ -106,7 +106,7 @@ Feature: Starting and cancelling an atomic migration
       And "rdb-key-save-delay" is set to "0" on node A
       Then within 3 node timeouts node B says that the atomic move has failed
       When slots 860-869 are moved atomically from node A to node B
-      Then each of the keys lies on the node that owns its slot, and nowhere else
+      Then each key is stored on the node that owns its slot, and nowhere else
 
     @id:atomic/cancel/4 @must @needs:atomic-moves
     Scenario: No key is lost or duplicated if an atomic migration is cancelled at the source
@@ -118,7 +118,7 @@ Feature: Starting and cancelling an atomic migration
       When an atomic move of slots 860-869 from node A to node B begins
       Then within 1 node timeout node A says that the atomic move is under way
       When the atomic move is cancelled at node A
-      Then within 10 node timeouts each of the keys lies on the node that owns its slot, and nowhere else
+      Then within 10 node timeouts each key is stored on the node that owns its slot, and nowhere else
 
     @id:atomic/cancel/3 @must @needs:atomic-moves @cmd:flushall
     Scenario: Keys that FLUSHALL deletes during an atomic migration do not appear at the target

@@ -350,7 +350,7 @@ Feature: Options
         | SET {k} z | an error that begins with "MISCONF" |
         | CONFIG SET save "" | simple "OK" |
         | SET {k} z | simple "OK" |
-      And the disk of node A has room again
+      And the disk of node A has free space again
       Then "GET {k}" sent to node A gives bulk "z"
 
     @id:basics/options/13 @must @since:7.0 @needs:config @cmd:config-set @cmd:info

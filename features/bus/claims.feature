@@ -131,7 +131,7 @@ Feature: Claims
       And a puppet Y joins
       And puppet X claims slot 0 with config epoch 99
       And within 1 node timeout every node names X as the owner of slot 0
-      When puppet X answers nothing any more
+      When puppet X stops answering
       Then within 5 node timeouts every node marks node X as "fail"
       When puppet Y claims slot 0 with config epoch 50
       Then for 2 node timeouts every node names X as the owner of slot 0
@@ -246,7 +246,7 @@ Feature: Claims
     @id:bus/claims/10 @must @needs:puppet
     Scenario: An UPDATE from an unknown node is ignored
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
+      And a puppet X that no node has met
       When puppet X sends every node an update: node B owns slots 0-10922 with config epoch 99
       Then for 1 node timeout every node names A as the owner of slot 0
       And every node gives node B config epoch 2
@@ -255,7 +255,7 @@ Feature: Claims
     Scenario: An UPDATE about an unknown node, or about the node that receives it, is ignored
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When puppet X sends every node an update: node Y owns slots 0-10922 with config epoch 98
       And puppet X sends node B an update: node B owns slots 0-10922 with config epoch 99
       Then for 1 node timeout every node names A as the owner of slot 0
@@ -274,7 +274,7 @@ Feature: Claims
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
       And a puppet Y joins
-      When puppet X answers nothing any more
+      When puppet X stops answering
       And puppet Y sends every node an update: node X owns slot 0 with config epoch 99
       Then within 1 node timeout every node names X as the owner of slot 0
       And every node lists X as a primary
@@ -284,7 +284,7 @@ Feature: Claims
     @id:bus/claims/11 @must @needs:puppet
     Scenario: A claim from an unknown node is ignored, and so is its config epoch
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
+      And a puppet X that no node has met
       When puppet X claims slot 0 with config epoch 99
       Then for 1 node timeout every node names A as the owner of slot 0
       And CLUSTER INFO on every node says:

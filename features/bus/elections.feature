@@ -62,7 +62,7 @@ Feature: Elections
       When node A is killed
       And puppet X says that node A may be failing
       And puppet Y says that node A may be failing
-      Then within 5 node timeouts node A1 has told puppet Z its offset unasked, as a replica
+      Then within 5 node timeouts node A1 has sent puppet Z its offset as a replica, unrequested
 
   Rule: A replica does not request votes before its primary has failed
 

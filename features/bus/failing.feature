@@ -83,7 +83,7 @@ Feature: Failure reports
       And puppet Y claims slot 1 with config epoch 11
       And puppet X says that node B may be failing
       And for 1 node timeout node A lists node B as connected
-      And puppet X says nothing more of node B
+      And puppet X stops gossiping about node B
       When for 3 node timeouts node A lists node B as connected
       And node B is killed
       And puppet Y says that node B may be failing
@@ -112,7 +112,7 @@ Feature: Failure reports
       And puppet Y claims slot 1 with config epoch 11
       And within 1 node timeout every node names Y as the owner of slot 1
       When node A is paused
-      And puppet Z answers nothing any more
+      And puppet Z stops answering
       And puppet X says that puppet Z may be failing
       And puppet Y says that puppet Z may be failing
       Then within 5 node timeouts node A1 has sent puppet X a fail frame about node Z
@@ -137,9 +137,9 @@ Feature: Failure reports
       And for 3 node timeouts "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 1
       And "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node B gives integer 0
       When puppet X says that node B may be failing
-      And puppet X says nothing more of node B
+      And puppet X stops gossiping about node B
       Then for 1 node timeout "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 1
-      When node C stands still for half a node timeout
+      When node C is paused for half a node timeout
       Then "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 1
       And within 2 node timeouts "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 0
       When puppet X says that node B may be failing
@@ -170,14 +170,14 @@ Feature: Failure reports
     @id:bus/failing/9 @must @needs:puppet
     Scenario: A FAIL from an unknown node is ignored
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
+      And a puppet X that no node has met
       When puppet X sends nodes A, C a fail frame about node B
       Then for 1 node timeout nodes A, C list node B as connected
 
     @id:bus/failing/18 @must @needs:puppet
     Scenario: A node that joins and reports a failure does not disturb the others
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
+      And a puppet X that no node has met
       When puppet X says that node B has failed
       And puppet X meets node A
       Then within 5 node timeouts every node lists node X as connected
@@ -187,7 +187,7 @@ Feature: Failure reports
     Scenario: A FAIL about an unknown node is ignored
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When puppet X sends every node a fail frame about node Y
       Then for 1 node timeout every node lists node X as connected
       And every node does not list node Y
@@ -218,7 +218,7 @@ Feature: Failure reports
     Scenario: A node that stops answering is marked as failed, but not before a node timeout
       Given a cluster of 3 primaries
       And a puppet X joins
-      When puppet X answers nothing any more
+      When puppet X stops answering
       Then for 1 node timeout every node does not suspect puppet X
       And within 3 node timeouts every node marks node X as "fail"
       When puppet X answers again
@@ -230,7 +230,7 @@ Feature: Failure reports
       And a puppet X joins
       And puppet X claims slot 0 with config epoch 99
       And within 1 node timeout every node names X as the owner of slot 0
-      When puppet X answers nothing any more
+      When puppet X stops answering
       Then for 2 node timeouts node A suspects no node before its ping is a node timeout old
       And within 2 node timeouts node A marks node X as "fail?"
 

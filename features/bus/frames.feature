@@ -26,7 +26,7 @@ Feature: Frames
     Scenario: A node skips an unknown extension and reads the next one
       Given a cluster of 3 primaries
       And a puppet X joins
-      When puppet X says something that nobody understands, and then that its host name is "x.example"
+      When puppet X sends an unknown extension, and then the host name "x.example"
       And puppet X claims slot 0 with config epoch 99
       Then within 1 node timeout every node names X as the owner of slot 0
       And every node knows puppet X by the host name "x.example"
@@ -77,7 +77,7 @@ Feature: Frames
     @id:bus/frames/2 @must
     Scenario: A node closes a link on which it receives another protocol
       Given a cluster of 3 primaries
-      When a stranger sends node B bytes that are no frame
+      When a stranger sends node B bytes that are not a frame
       Then the link is closed
       And every node lists nodes A, B, C as connected
 
@@ -98,7 +98,7 @@ Feature: Frames
 
       Examples:
         | frame                                                           |
-        | ping that tells of three nodes and ends before                  |
+        | ping that counts three gossip entries and has none               |
         | fail frame that names half a node                               |
         | update frame that ends in its slots                             |
         | publish frame that says its channel is longer than all of it    |
@@ -129,7 +129,7 @@ Feature: Frames
     @id:bus/frames/6 @must
     Scenario: A node that is asked to meet 200 nodes that do not exist does not keep them
       Given a cluster of 3 primaries
-      When a stranger asks node B to meet 200 nodes that are not there
+      When a stranger asks node B to meet 200 nodes that do not exist
       Then within 5 node timeouts every node lists only nodes A, B, C
       And every node lists nodes A, B, C as connected
       And every node reports cluster_state "ok"
@@ -137,7 +137,7 @@ Feature: Frames
     @id:bus/frames/7 @must
     Scenario: A node with 300 idle links on its bus port still answers other nodes
       Given a cluster of 3 primaries
-      When a stranger opens 300 links to node B and says nothing
+      When a stranger opens 300 links to node B and sends nothing
       And a stranger sends node B a PING on the bus
       Then the PONG names node B, its slots, its ports and its epochs
       And for 2 node timeouts every node lists nodes A, B, C as connected

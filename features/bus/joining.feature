@@ -9,7 +9,7 @@ Feature: Joining on the bus
     @id:bus/joining/1 @must @needs:puppet
     Scenario: A node that sends a single MEET is added by all nodes
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
+      And a puppet X that no node has met
       When puppet X meets node A
       Then within 5 node timeouts every node lists node X as connected
       And every node lists X as a primary
@@ -20,7 +20,7 @@ Feature: Joining on the bus
     @id:bus/joining/2 @must @needs:puppet
     Scenario: An unknown node that sends PINGs gets PONGs, and is not added
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
+      And a puppet X that no node has met
       When puppet X sends every node a ping
       And puppet X sends every node a ping
       Then within 1 node timeout every node has sent puppet X a pong
@@ -33,7 +33,7 @@ Feature: Joining on the bus
     Scenario: A new node in the gossip of a known node is added
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When puppet X says that puppet Y is well
       Then within 1 node timeout every node has sent puppet Y a ping
       And within 3 node timeouts every node lists node Y as connected
@@ -42,15 +42,15 @@ Feature: Joining on the bus
     Scenario: A new node is added although the gossip about it says that it has failed
       Given a cluster of 2 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When puppet X says that puppet Y has failed
       Then within 5 node timeouts every node lists node Y as connected
 
     @id:bus/joining/4 @must @needs:puppet
     Scenario: A new node in the gossip of an unknown node is not added
       Given a cluster of 3 primaries
-      And a puppet X that nobody has met
-      And a puppet Y that nobody has met
+      And a puppet X that no node has met
+      And a puppet Y that no node has met
       When puppet X says that puppet Y is well
       Then for 1 node timeout every node does not list node Y
       And every node does not list node X
@@ -59,7 +59,7 @@ Feature: Joining on the bus
     Scenario: A node without an address in gossip is not added
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When puppet X says that puppet Y has no address
       Then for 2 node timeouts every node does not list node Y
       When puppet X says that puppet Y is well
@@ -71,8 +71,8 @@ Feature: Joining on the bus
 
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
-      And a puppet Z that nobody has met
+      And a puppet Y that no node has met
+      And a puppet Z that no node has met
       When puppet X says that puppet Y is at the address of puppet Z
       Then within 3 node timeouts every node has sent puppet Z a ping
       And for 1 node timeout every node does not list node Z
@@ -85,14 +85,14 @@ Feature: Joining on the bus
       Given a cluster of 3 primaries
       And a puppet X joins
       And a puppet Y joins
-      And a puppet Z that nobody has met
-      When puppet Y answers nothing any more
+      And a puppet Z that no node has met
+      When puppet Y stops answering
       Then within 4 node timeouts every node marks node Y as "fail"
       When puppet X says that puppet Y is at the address of puppet Z
       Then within 3 node timeouts every node has sent puppet Z a ping
       And within 3 node timeouts every node flags node Y as "noaddr"
       And for 1 node timeout every node marks node Y as "fail"
-      When puppet X says nothing more of puppet Y
+      When puppet X stops gossiping about puppet Y
       And puppet Y answers again
       And puppet Y sends every node a ping
       Then within 3 node timeouts every node lists node Y as connected
@@ -103,27 +103,27 @@ Feature: Joining on the bus
       And a puppet X joins
       And a puppet Y joins
       When puppet X says that puppet Y is at 127.0.0.2
-      Then for 1 node timeout every node looks for puppet Y at 127.0.0.1
+      Then for 1 node timeout every node lists puppet Y at 127.0.0.1
 
     @id:bus/joining/16 @must @needs:puppet
     Scenario: Gossip without an address does not change that of a failed node
       Given a cluster of 3 primaries
       And a puppet X joins
       And a puppet Y joins
-      When puppet Y answers nothing any more
+      When puppet Y stops answering
       Then within 4 node timeouts every node marks node Y as "fail"
       When puppet X says that puppet Y has no address
-      Then for 1 node timeout every node looks for puppet Y at 127.0.0.1
+      Then for 1 node timeout every node lists puppet Y at 127.0.0.1
 
     @id:bus/joining/12 @must @needs:puppet
     Scenario: A failed node is looked for at the new IP address that gossip has
       Given a cluster of 3 primaries
       And a puppet X joins
       And a puppet Y joins
-      When puppet Y answers nothing any more
+      When puppet Y stops answering
       Then within 4 node timeouts every node marks node Y as "fail"
       When puppet X says that puppet Y is at 127.0.0.2
-      Then within 1 node timeout every node looks for puppet Y at 127.0.0.2
+      Then within 1 node timeout every node lists puppet Y at 127.0.0.2
 
     @id:bus/joining/18 @must @needs:puppet @cmd:cluster-meet
     Scenario: CLUSTER MEET finds a known node at its new address
@@ -163,7 +163,7 @@ Feature: Joining on the bus
       Given a cluster of 1 primary
       And a puppet X joins
       And a puppet Y joins
-      And puppet X says something that nobody understands, and then that its host name is "x.example"
+      And puppet X sends an unknown extension, and then the host name "x.example"
       When a client sends "CLUSTER FORGET <Y.id>" to node A
       Then within 3 node timeouts node A has told puppet X to forget puppet Y for 40 to 60 seconds
 
@@ -172,7 +172,7 @@ Feature: Joining on the bus
       Given a cluster of 1 primary
       And a puppet X joins
       And a puppet Y joins
-      And puppet X says something that nobody understands, and then that its host name is "x.example"
+      And puppet X sends an unknown extension, and then the host name "x.example"
       When puppet X tells node A to forget puppet Y for 30 seconds
       Then within 1 node timeout node A does not list node Y
       When a client sends "CLUSTER MEET 127.0.0.1 <Y.port> <Y.port>" to node A
@@ -204,7 +204,7 @@ Feature: Joining on the bus
     Scenario: A node that claims to be a replica of an unknown node stays connected
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When puppet X becomes a replica of puppet Y
       Then for 1 node timeout every node lists nodes A, B, C, X as connected
 

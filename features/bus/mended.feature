@@ -1,7 +1,7 @@
 @area:bus
 Feature: Fixed bugs of the cluster bus
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: A failed node is tried at the address that other nodes report, and is known again when it answers
 
@@ -10,7 +10,7 @@ Feature: Fixed bugs of the cluster bus
       Given a cluster of 1 primary
       And a puppet X joins
       And a puppet Y joins
-      When puppet Y answers nothing any more
+      When puppet Y stops answering
       And puppet X sends node A a fail frame about node Y
       And within 1 node timeout node A marks node Y as "fail"
       And puppet X says that puppet Y is at 127.0.0.2

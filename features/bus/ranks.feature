@@ -39,6 +39,6 @@ Feature: The rank of a replica
       And a puppet Y joins
       And puppet X claims slots 0-16383 with config epoch 98
       And within 2 node timeouts node A lists A as a replica of X
-      When puppet X answers nothing any more
+      When puppet X stops answering
       And puppet Y sends node A a fail frame about node X
       Then within 5 node timeouts node A has asked puppet Y for its vote without the flag that forces it

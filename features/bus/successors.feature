@@ -59,7 +59,7 @@ Feature: A replica and its changing primaries
     Scenario: A late ping from its time as a replica does not take the slots from the new primary
       Given puppet Y becomes a replica of puppet X
       And within 1 node timeout node A lists Y as a replica of X
-      And puppet X answers nothing any more
+      And puppet X stops answering
       And puppet Y becomes a primary without slots
       And puppet Y claims slots 0-16383 with config epoch 99
       And within 2 node timeouts node A lists A as a replica of Y
@@ -72,8 +72,8 @@ Feature: A replica and its changing primaries
     Scenario: The offset of another primary that holds back writes does not count
       When a client sends "CLUSTER FAILOVER" to node A
       Then within 1 node timeout node A has sent puppet X an mfstart
-      When puppet Y says that it holds back writes at offset 5
-      And puppet X says that it holds back writes at offset 1000
+      When puppet Y says that it has paused writes at offset 5
+      And puppet X says that it has paused writes at offset 1000
       Then within 2 node timeouts node A has sent puppet X an auth-req
 
   Rule: A replica answers no request in the stream of its primary

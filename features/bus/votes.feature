@@ -110,7 +110,7 @@ Feature: Votes
     @id:bus/votes/13 @must @needs:puppet
     Scenario: A primary does not vote for an unknown node, and keeps its epoch
       Given a cluster of 3 primaries
-      And a puppet Z that nobody has met
+      And a puppet Z that no node has met
       And puppet Z becomes a replica of node C
       And CLUSTER INFO on node A is noted
       When puppet Z asks node A for its vote in the next epoch although its primary is up
@@ -153,9 +153,9 @@ Feature: Votes
     Scenario: A primary pauses writes for a manual failover only if its own replica asks
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
-      When puppet X asks node A to hand over
+      When puppet X asks node A for a manual failover
       And a client sends "SET hello 1" to node A and waits
       Then within 1 node timeout the answer is simple "OK"
-      When puppet X asks node B to hand over
+      When puppet X asks node B for a manual failover
       And a client sends "SET world 1" to node B and waits
       Then for 1 node timeout there is no answer yet

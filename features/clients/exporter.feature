@@ -12,7 +12,7 @@ Feature: Monitoring
       And 30 keys in slot 866 with values from 10 to 20 bytes
       And every replica is in sync
       When prometheus-redis-exporter scrapes node A
-      Then the exporter complains of nothing
+      Then the exporter logs no warning or error
       And the exporter found:
         | metric                               | value    |
         | redis_up                             | 1        |
@@ -59,7 +59,7 @@ Feature: Monitoring
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
       When prometheus-redis-exporter scrapes node B1
-      Then the exporter complains of nothing
+      Then the exporter logs no warning or error
       And the exporter found:
         | metric                               | value    |
         | redis_up                             | 1        |

@@ -6,7 +6,7 @@ Feature: The HTTP API of a controller
 
   Background:
     Given a cluster of 3 primaries
-    And 1 controller looks after the cluster
+    And 1 controller manages the cluster
 
   Rule: The API shows the state of the cluster
 

@@ -12,21 +12,21 @@ Feature: A controller uses atomic migration
     @id:control/atomic/1 @must @needs:controller @needs:atomic-moves
     Scenario: While a controller migrates slots atomically, clients get MOVED but never ASK
       Given a cluster client writes 900 keys of slots 5361-5560
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When 3 clients write to and read from those slots without pause
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5361-5560", "to": "<C.id>"}]}
       Then within 60 node timeouts the operation is completed
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And the clients saw MOVED, and neither ASK nor TRYAGAIN
-      And the progress of the operation has never gone back
+      And the progress of the operation has never decreased
 
   Rule: A restarted controller finds the migrations that the nodes are still carrying out
 
     @id:control/atomic/2 @must @needs:controller @needs:atomic-moves
     Scenario: A controller that is killed and restarted completes its atomic migration
       Given a cluster client writes 900 keys of slots 0-299
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-299", "to": "<B.id>"}]}
       And every controller is killed and started again
       Then within 60 node timeouts the operation is completed

@@ -12,7 +12,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/1 @must @needs:controller @cmd:acl-setuser
     Scenario Outline: A migration without permission for <command> fails with NOPERM, and can be resumed
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When a client sends "ACL SETUSER default -<command>" to node <node>
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 10 node timeouts the operation is failed and says "NOPERM"
@@ -29,7 +29,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/2 @must @needs:controller @needs:config @cmd:config-set
     Scenario: A migration fails if the source has too few replicas for min-replicas-to-write
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When a client sends "CONFIG SET min-replicas-to-write 1" to node A
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 10 node timeouts the operation is failed and says "min-replicas-to-write"
@@ -43,7 +43,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/3 @must @needs:controller @needs:config @cmd:config-set
     Scenario: A value that is too large for the target delays only the migration of its own slot
       Given 2 keys in slot 5 with values from 10 to 2000000 bytes
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When a client sends "CONFIG SET proto-max-bulk-len 1048576" to node B
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 30 node timeouts the operation is failed and says "slot 5: the key"
@@ -59,7 +59,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/4 @must @needs:controller
     Scenario: A controller can migrate all slots of a primary
       Given a cluster client writes 100 keys of slots 0-5460
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-3000", "to": "<B.id>"}, {"slots": "3001-5460", "to": "<C.id>"}]}
       Then within 60 node timeouts the operation is completed
       And no node has an open slot
@@ -70,7 +70,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/5 @must @needs:controller
     Scenario: A controller opens a held slot again after CLUSTER SETSLOT STABLE at the source
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       When a client sends "CLUSTER SETSLOT 5 STABLE" to node A
@@ -84,7 +84,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/6 @must @needs:controller @needs:redis-cli
     Scenario: A paused migration can be resumed after redis-cli has migrated some of its slots
       Given a cluster client writes 600 keys of slots 0-299
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-299", "to": "<B.id>"}], "keys_per_second": 300}
       And an operator asks for "POST /operations/<operation>/pause"
       Then within 20 node timeouts no primary has an open slot
@@ -99,23 +99,23 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/7 @must @needs:controller
     Scenario: Two independent controllers can migrate different slots at the same time
       Given a cluster client writes 300 keys of slots 0-99
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When 3 clients write to and read from those slots without pause
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-99", "to": "<B.id>"}], "keys_per_second": 300}
-      And another controller looks after the cluster, and knows nothing of the first
+      And another controller manages the cluster, independently of the first
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5000-5100", "to": "<C.id>"}]}
       Then within 60 node timeouts every operation is completed
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no node has an open slot
 
     @id:control/field/14 @must @needs:controller
     Scenario: A controller refuses slots that another controller is migrating to a different node
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
-      Given another controller looks after the cluster, and knows nothing of the first
+      Given another controller manages the cluster, independently of the first
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5-14", "to": "<C.id>"}]}
       Then the controller answers 409 and says "by somebody else"
       And CLUSTER NODES on node A shows slot 5 migrating to B
@@ -128,7 +128,7 @@ Feature: A controller among people, other tools and nodes that partly fail
 
     @id:control/field/8 @must @needs:controller
     Scenario: A migration is completed even if a node has the wrong owner for another slot
-      Given 1 controller looks after the cluster
+      Given 1 controller manages the cluster
       When a client sends "CLUSTER SETSLOT 5 NODE <B.id>" to node C
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "10-19", "to": "<B.id>"}]}
       Then within 20 node timeouts the operation is completed
@@ -140,16 +140,16 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/9 @must @needs:controller
     Scenario: The progress of a migration never decreases while clients write
       Given a cluster client writes 300 keys of slots 0-99
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When 3 clients write to and read from those slots without pause
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-99", "to": "<B.id>"}], "keys_per_second": 300}
       Then within 60 node timeouts the operation is completed
-      And the progress of the operation has never gone back
+      And the progress of the operation has never decreased
 
     @id:control/field/10 @must @needs:controller
     Scenario: A held migration reports how many keys have moved
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       And the operation says that 20 keys have moved
@@ -161,12 +161,12 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/11 @must @needs:controller @needs:full-disk
     Scenario: A controller with a full disk is not ready, and continues when there is room again
       Given a cluster client writes 600 keys of slots 0-199
-      And a controller on a small disk looks after the cluster
+      And a controller on a small disk manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-199", "to": "<B.id>"}], "keys_per_second": 100}
       And the disk of the controller is full
-      Then within 30 node timeouts the controller answers "GET /readyz" by 503 and says "no space left"
+      Then within 30 node timeouts the controller answers "GET /readyz" with 503 and says "no space left"
       And a cluster client reads every one of the keys back
-      When the disk of the controller has room again
+      When the disk of the controller has free space again
       Then within 60 node timeouts the operation is completed
       And no node has an open slot
       And a cluster client reads every one of the keys back
@@ -176,7 +176,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/12 @must @needs:controller
     Scenario: A controller refuses slots that another operation holds
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5-14", "to": "<B.id>"}]}
@@ -190,14 +190,14 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/13 @must @needs:controller
     Scenario: A leading controller that hung does not repeat a migration that was rolled back
       Given a cluster client writes 600 keys of slots 0-199
-      And 3 controllers look after the cluster
+      And 3 controllers manage the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-199", "to": "<B.id>"}], "keys_per_second": 300}
       Then within 20 node timeouts the operation has moved some slots, not all
       When the leading controller is paused
       Then within 60 node timeouts the operation is completed
       When an operator asks for "POST /operations/<operation>/rollback"
       Then within 60 node timeouts the operation is completed
-      When the paused controller goes on
+      When the paused controller is resumed
       Then for 3 node timeouts every node assigns slots 0-5460 to A
       And no node has an open slot
       And a cluster client reads every one of the keys back
@@ -205,7 +205,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/15 @must @needs:controller
     Scenario: A leading controller that hung does not open held slots again after a rollback
       Given a cluster client writes 20 keys of slots 0-9
-      And 3 controllers look after the cluster
+      And 3 controllers manage the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       When the leading controller is paused
@@ -214,7 +214,7 @@ Feature: A controller among people, other tools and nodes that partly fail
       Then within 20 node timeouts the operation is completed
       When an operator asks for "POST /operations/<operation>/rollback"
       Then within 20 node timeouts the operation is completed
-      When the paused controller goes on
+      When the paused controller is resumed
       Then for 3 node timeouts no node has an open slot
       And a cluster client reads every one of the keys back
 
@@ -223,7 +223,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/16 @must @needs:controller @cmd:acl-setuser @since:7.0
     Scenario: If the target refuses to become the owner, the migration fails and can be resumed
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       When a client sends "ACL SETUSER default -cluster|setslot" to node B
@@ -238,7 +238,7 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/17 @must @needs:controller @cmd:acl-setuser @since:7.0
     Scenario: If the target refuses to import the slots, no slot is migrating at the source
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When a client sends "ACL SETUSER default -cluster|setslot" to node B
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 10 node timeouts the operation is failed and says "NOPERM"
@@ -252,24 +252,24 @@ Feature: A controller among people, other tools and nodes that partly fail
     @id:control/field/18 @must @needs:controller
     Scenario: A slot with 300 keys gets its new owner after all keys have moved
       Given 300 keys in slot 5 with values from 10 to 20 bytes
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       And the operation says that 300 keys have moved
       When an operator asks for "POST /cluster/migration/complete" with {"slot": 5}
       Then within 20 node timeouts the operation is completed
-      And each of the keys lies on node B with its value, and not on node A
+      And each key is stored on node B with its value, and not on node A
 
   Rule: A source that cannot reach the target soon serves its clients again
 
     @id:control/field/19 @must @needs:controller @needs:proxy
     Scenario: A migration continues after the connection from source to target was interrupted
       Given a cluster client writes 300 keys of slots 0-99
-      And 1 controller looks after the cluster
-      When migration between node A and node B stands still
+      And 1 controller manages the cluster
+      When migration between node A and node B is stalled
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-99", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 20 node timeouts the operation is running and says "IOERR"
-      When the network is whole again
+      When all network faults are removed
       Then within 60 node timeouts the operation is completed
       And no node has an open slot
       And a cluster client reads every one of the keys back

@@ -11,20 +11,20 @@ Feature: A controller continues after an interruption
     @id:control/interruption/1 @must @needs:controller
     Scenario: A migration under writes is completed after the leading controller is killed
       Given a cluster client writes 900 keys of slots 0-299
-      And 3 controllers look after the cluster
+      And 3 controllers manage the cluster
       When 3 clients write to and read from those slots without pause
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-299", "to": "<B.id>"}], "keys_per_second": 500}
       Then within 20 node timeouts the operation has moved some slots, not all
       When the leading controller is killed
       Then within 60 node timeouts the operation is completed
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no node has an open slot
 
     @id:control/interruption/2 @must @needs:controller
     Scenario: A migration is completed after all controllers are killed and restarted
       Given a cluster client writes 900 keys of slots 0-299
-      And 3 controllers look after the cluster
+      And 3 controllers manage the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-299", "to": "<B.id>"}], "keys_per_second": 500}
       Then within 20 node timeouts the operation has moved some slots, not all
       When every controller is killed and started again
@@ -37,7 +37,7 @@ Feature: A controller continues after an interruption
     @id:control/stranger/1 @must @needs:controller
     Scenario: A controller refuses a slot that is already migrating to another node
       Given slot 5 is migrating from node A to node C
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}]}
       Then the controller answers 409 and says "slot 5 is open"
       And CLUSTER NODES on node A shows slot 5 migrating to C
@@ -47,7 +47,7 @@ Feature: A controller continues after an interruption
     @id:control/advice/1 @must @needs:controller @needs:config @cmd:config-set
     Scenario: A migration fails if the target has no memory left, and can be resumed
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When a client sends "CONFIG SET maxmemory 1" to node B
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 20 node timeouts the operation is failed and says "maxmemory"

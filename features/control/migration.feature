@@ -11,13 +11,13 @@ Feature: A controller migrates slots
     @id:control/migration/1 @must @needs:controller @cmd:migrate @cmd:cluster-setslot
     Scenario: A controller migrates 300 slots under writes without losing a write
       Given a cluster client writes 600 keys of slots 5161-5460
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When 3 clients write to and read from those slots without pause
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5161-5460", "to": "<B.id>"}]}
       Then the controller answers 202
       And within 60 node timeouts the operation is completed
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no node has an open slot
       And within 5 node timeouts every node assigns slots 0-5160 to A, 5161-10922 to B, 10923-16383 to C
 
@@ -26,7 +26,7 @@ Feature: A controller migrates slots
     @id:control/migration/2 @must @needs:controller
     Scenario: Held slots are migrating until an operator completes the migration
       Given a cluster client writes 20 keys of slots 0-9
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
       And CLUSTER NODES on node A shows slot 5 migrating to B
@@ -40,7 +40,7 @@ Feature: A controller migrates slots
     @id:control/migration/3 @must @needs:controller
     Scenario: A migration can be cancelled halfway and then rolled back
       Given a cluster client writes 900 keys of slots 0-299
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-299", "to": "<B.id>"}], "keys_per_second": 300}
       Then within 20 node timeouts the operation has moved some slots, not all
       When an operator asks for "POST /operations/<operation>/cancel"

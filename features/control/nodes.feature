@@ -8,7 +8,7 @@ Feature: A controller adds, removes and reconfigures nodes
     @id:control/nodes/1 @must @needs:controller
     Scenario: A controller forms a cluster of three nodes that do not know each other
       Given 3 nodes that do not know each other
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/formation" with {"seeds": ["<A.addr>", "<B.addr>", "<C.addr>"]}
       Then within 40 node timeouts the operation is completed
       And within 5 node timeouts every node reports cluster_state "ok"
@@ -19,7 +19,7 @@ Feature: A controller adds, removes and reconfigures nodes
     @id:control/nodes/2 @must @needs:controller
     Scenario: A controller adds a node to the cluster, and removes the node again
       Given 4 nodes that do not know each other
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/formation" with {"seeds": ["<A.addr>", "<B.addr>", "<C.addr>"]}
       Then within 40 node timeouts the operation is completed
       When an operator asks for "POST /cluster/nodes" with {"address": "<D.addr>"}
@@ -34,7 +34,7 @@ Feature: A controller adds, removes and reconfigures nodes
     Scenario: A controller removes a primary with slots only after migrating them to the others
       Given a cluster of 4 primaries
       And a cluster client writes 200 keys of slots 12288-16383
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "DELETE /cluster/nodes/<D.id>"
       Then the controller answers 409 and says "drain=true"
       When an operator asks for "DELETE /cluster/nodes/<D.id>?drain=true"
@@ -50,7 +50,7 @@ Feature: A controller adds, removes and reconfigures nodes
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
       And a cluster client writes 100 keys of slots 0-5460
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/nodes/<A1.id>/failover"
       Then within 20 node timeouts the operation is completed
       And every node assigns slots 0-5460 to A1
@@ -62,7 +62,7 @@ Feature: A controller adds, removes and reconfigures nodes
     @id:control/nodes/5 @must @needs:controller @needs:config @cmd:config-set
     Scenario: A controller changes an option on all nodes, and reports an unknown option
       Given a cluster of 3 primaries
-      And 1 controller looks after the cluster
+      And 1 controller manages the cluster
       When an operator asks for "POST /cluster/rolling" with {"config": {"maxmemory": "1gb"}}
       Then within 20 node timeouts the operation is completed
       When a client sends "CONFIG GET maxmemory" to node C

@@ -8,18 +8,50 @@ Feature: What every write command does besides its reply
     @id:distribution/everywrite/1 @must @since:7.0 @cmd:watch @cmd:exec @cmd:command
     Scenario: Every command that changes a watched key stops the transaction
       Given a cluster of 1 primary
-      Then every write command on node A that changes a key stops the transactions that watch it
+      Then every write command on node A that changes a key stops the transactions that watch it, except:
+        | request                | because                                   |
+        | XSETID ...             | it leaves the entries of the stream alone |
+        | XCFGSET ...            | it leaves the entries of the stream alone |
+        | XADD ... IDMP ...      | a duplicate changes only its counters     |
+        | XGROUP CREATE $1 ...   | it changes only consumer groups           |
+        | XGROUP SETID ...       | it changes only consumer groups           |
+        | XGROUP ...CONSUMER ... | it changes only consumer groups           |
+        | XGROUP DESTROY ...     | it changes only consumer groups           |
+        | XREADGROUP ...         | it changes only consumer groups           |
+        | XACK...                | it changes only consumer groups           |
+        | XNACK ...              | it changes only consumer groups           |
+        | X...CLAIM ...          | it changes only consumer groups           |
 
     @id:distribution/everywrite/2 @must @since:7.0 @cmd:client-tracking @cmd:command
     Scenario: Every command that changes a cached key invalidates it
       Given a cluster of 1 primary
-      Then every write command on node A that changes a key invalidates it for clients that cache it
+      Then every write command on node A that changes a key invalidates it for clients that cache it, except:
+        | request                | because                                   |
+        | XSETID ...             | it leaves the entries of the stream alone |
+        | XCFGSET ...            | it leaves the entries of the stream alone |
+        | XADD ... IDMP ...      | a duplicate changes only its counters     |
+        | XGROUP CREATE $1 ...   | it changes only consumer groups           |
+        | XGROUP SETID ...       | it changes only consumer groups           |
+        | XGROUP ...CONSUMER ... | it changes only consumer groups           |
+        | XGROUP DESTROY ...     | it changes only consumer groups           |
+        | XREADGROUP ...         | it changes only consumer groups           |
+        | XACK...                | it changes only consumer groups           |
+        | XNACK ...              | it changes only consumer groups           |
+        | X...CLAIM ...          | it changes only consumer groups           |
 
     @id:distribution/everywrite/3 @must @since:7.0 @needs:config @cmd:psubscribe @cmd:command
     Scenario: Every command that changes a key causes an event
       Given a cluster of 1 primary
       And "notify-keyspace-events" is set to "KA" on node A
-      Then every write command on node A that changes a key causes an event
+      Then every write command on node A that changes a key causes an event, except:
+        | request           | because                           |
+        | FLUSH...          | no event is defined for it        |
+        | XACK...           | it changes only pending entries   |
+        | XNACK ...         | it changes only pending entries   |
+        | XCLAIM ... JUSTID | it changes only pending entries   |
+        | XCFGSET ...       | it changes only settings          |
+        | XADD ... IDMP ... | a duplicate changes only counters |
+        | V...              | vector sets have no events        |
 
     @id:distribution/everywrite/5 @must @since:7.0 @cmd:info @cmd:command
     Scenario: Every command that changes a key counts as a change since the last save
@@ -49,7 +81,10 @@ Feature: What every write command does besides its reply
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       When a client sends "DEBUG SET-ACTIVE-EXPIRE 0" to node A
-      Then every write command on node A treats an expired key as missing
+      Then every write command on node A treats an expired key as missing, except:
+        | request        | because                       |
+        | SPOP ...       | its reply is random           |
+        | XADD ... * ... | its reply depends on the time |
       And "DEBUG SET-ACTIVE-EXPIRE 1" sent to node A gives simple "OK"
       And within 5 node timeouts each replica holds the same data as its primary
 
@@ -280,7 +315,7 @@ Feature: What every write command does besides its reply
         | field                   | value |
         | aof_enabled             | 1     |
         | aof_rewrite_in_progress | 0     |
-      When node A has the results of every write command, and awkward values of every type
+      When node A has the results of every write command, and edge cases of every type
       And a client sends "DEBUG RELOAD" to node A
       Then every key and function on node A is as it was
       When a client sends "DEBUG LOADAOF" to node A
@@ -306,7 +341,7 @@ Feature: What every write command does besides its reply
     Scenario: Every value survives a restart with an RDB file
       Given a cluster of 1 primary
       And "save" is set to "3600 1" on node A
-      When node A has the results of every write command, and awkward values of every type
+      When node A has the results of every write command, and edge cases of every type
       And node A is stopped
       And node A is restarted
       Then within 10 node timeouts node A reports cluster_state "ok"
@@ -319,7 +354,7 @@ Feature: What every write command does besides its reply
       Given a cluster of 2 primaries with 1 replica each and 1 node without slots
       And every replica is in sync
       When a client sends "CLIENT KILL TYPE replica" to node A
-      And node A has the results of every write command, and awkward values of every type
+      And node A has the results of every write command, and edge cases of every type
       Then within 10 node timeouts every replica is in sync with its primary
       And every key and function on node A1 is as the same writes leave it
       When a client sends "CLUSTER REPLICATE <A.id>" to node C
@@ -337,7 +372,7 @@ Feature: What every write command does besides its reply
     Scenario: Every value is the same after an atomic migration of its slot
       Given a cluster of 2 primaries with 1 replica each
       And every replica is in sync
-      When node A has the results of every write command, and awkward values of every type
+      When node A has the results of every write command, and edge cases of every type
       And node A loses the keys that an append-only file of commands cannot keep
       And slots 0-0 are moved atomically from node A to node B
       Then every key on node B is as it was
@@ -359,7 +394,9 @@ Feature: What every write command does besides its reply
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       And "notify-keyspace-events" is set to "KA" on node A
-      Then no write command on node A changes anything if a key has another type
+      Then no write command on node A changes anything if a key has another type, except:
+        | request | because                                                    |
+        | V... | Redis invalidates the key, although it refuses the request |
       And within 5 node timeouts each replica holds the same data as its primary
 
   Rule: A command does the same in a transaction, a script and a function, and a read command on a replica
@@ -372,7 +409,11 @@ Feature: What every write command does besides its reply
         | field                   | value |
         | aof_enabled             | 1     |
         | aof_rewrite_in_progress | 0     |
-      Then every write command on node A does the same in MULTI, a script and a function as alone
+      Then every write command on node A does the same in MULTI, a script and a function as alone, except:
+        | request           | because                               |
+        | SPOP ...          | its effect is random                  |
+        | XADD ... IDMP ... | its effect depends on the time        |
+        | FLUSH...          | it deletes the keys of the other ways |
       When every key and function on node A is noted
       Then within 10 node timeouts every replica is in sync with its primary
       And every key and function on node A1 is as the same writes leave it

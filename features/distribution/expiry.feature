@@ -204,7 +204,7 @@ Feature: Keys that expire
     Scenario: A key expires at the same time on a replica that receives the write late
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command             | reply       |
         | SET hello x EX 100  | simple "OK" |
@@ -214,7 +214,7 @@ Feature: Keys that expire
         | GETEX {hello}3 EX 100 | bulk "x"   |
         | EVAL "return redis.call('restore',KEYS[2],100000,redis.call('dump',KEYS[1]))" 2 {hello}3 {hello}4 | simple "OK" |
       Then for 1 node timeout the key count of node A1 is 0
-      When the network is whole again
+      When all network faults are removed
       Then within 2 node timeouts the key count of node A1 is 4
       And a client sends to node A1:
         | command       | reply                   |
@@ -228,14 +228,14 @@ Feature: Keys that expire
     Scenario: A key that PERSIST keeps from expiring exists on a replica that receives the writes late
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A in one pipeline:
         | command            | reply       |
         | SET hello 5 PX 500 | simple "OK" |
         | INCR hello         | integer 6   |
         | PERSIST hello      | integer 1   |
       Then for 1 node timeout the key count of node A1 is 0
-      When the network is whole again
+      When all network faults are removed
       Then within 2 node timeouts a read-only client of node A1 reads "6" from key "hello"
 
     @id:distribution/expiry/9 @must @needs:proxy @cmd:persist
@@ -243,12 +243,12 @@ Feature: Keys that expire
       Given a cluster of 1 primary with 1 replica each
       And a client sends "SET hello 5 PX 6000" to node A
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "PERSIST hello" to node A
       Then the reply is integer 1
       When a client sends "READONLY" to node A1
       Then within 9 node timeouts "GET hello" sent to node A1 gives null
-      When the network is whole again
+      When all network faults are removed
       Then within 2 node timeouts a read-only client of node A1 reads "5" from key "hello"
 
   Rule: An expired key is gone for every client, even before it is deleted
@@ -388,12 +388,12 @@ Feature: Keys that expire
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       And "maxmemory" is set to "20000000" on node A
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command                                                                                     | reply       |
         | EVAL "for i = 1, 40 do redis.call('SET', KEYS[1], string.rep('x', 1000000)) end" 1 {hello}1 | null        |
         | SET {hello}2 x                                                                              | simple "OK" |
-      And the network is whole again
+      And all network faults are removed
       Then within 10 node timeouts every replica is in sync with its primary
 
     @id:distribution/eviction/5 @must @needs:config @cmd:set
@@ -438,13 +438,13 @@ Feature: Keys that expire
       And keys "{hello}1", "{hello}2", "{hello}3" hold "x"
       And every replica is in sync
       And "maxmemory-policy" is set to "allkeys-random" on node A
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "SET {hello}4 x" to node A
       And a client sends "CLUSTER FAILOVER" to node A1
       Then for 1 node timeout node A1 lists A1 as a replica of A
       When "maxmemory" is set to "1" on node A
       Then for 1 node timeout the key count of node A is 4
-      When the network is whole again
+      When all network faults are removed
       Then within 5 node timeouts every node lists A1 as a primary
       And the key count of node A1 is 4
 

@@ -9,7 +9,7 @@ Feature: Where keys are stored
     Scenario: Each key that a cluster client writes is only on the owner of its slot
       Given a cluster of 3 primaries
       When a cluster client writes 2000 keys
-      Then each of the keys lies on the node that owns its slot, and nowhere else
+      Then each key is stored on the node that owns its slot, and nowhere else
       And a cluster client reads every one of the keys back
       And the key counts of the nodes add up to 2000
 
@@ -109,7 +109,7 @@ Feature: Where keys are stored
       Given a cluster of 3 primaries
       When a cluster client writes 100 keys tagged "user:7"
       Then COUNTKEYSINSLOT of the slot of "{user:7}" on its owner is 100
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
 
   Rule: A replica has exactly the keys of its primary
 
@@ -299,7 +299,7 @@ Feature: Where keys are stored
       And node A is killed
       And node A is restarted
       Then within 10 node timeouts node A reports cluster_state "ok"
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
 
     @id:distribution/keys/13 @must @needs:append-only @needs:kill @needs:restart @needs:config @cmd:exec
     Scenario: A transaction without an end in the append-only file is omitted, and later writes are kept
@@ -315,7 +315,7 @@ Feature: Where keys are stored
         | SET {k}3 x | simple "QUEUED"                  |
         | EXEC       | array [simple "OK", simple "OK"] |
       And node A is killed
-      And the append-only file of node A ends 14 bytes earlier
+      And the append-only file of node A is truncated by 14 bytes
       And node A is restarted
       Then within 10 node timeouts node A reports cluster_state "ok"
       And the key count of node A is 1
@@ -337,7 +337,7 @@ Feature: Where keys are stored
         | SET {k}3 x | simple "QUEUED"                  |
         | EXEC       | array [simple "OK", simple "OK"] |
       And node A is killed
-      And the append-only file of node A ends 5 bytes earlier
+      And the append-only file of node A is truncated by 5 bytes
       And node A is restarted
       Then within 10 node timeouts node A reports cluster_state "ok"
       And the key count of node A is 1
@@ -362,4 +362,4 @@ Feature: Where keys are stored
         | CLUSTER COUNTKEYSINSLOT 12182                                             | integer 1   |
         | DEL hello                                                                 | integer 1   |
         | DEL foo                                                                   | integer 1   |
-      Then each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      Then each key has the value and the expiry it had, and is stored only on the owner of its slot

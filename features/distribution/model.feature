@@ -6,30 +6,30 @@ Feature: Random requests compared with a model
   Rule: Replies depend only on the data, whatever led to it
 
     @id:distribution/model/1 @must @since:7.0 @cmd:bitcount @cmd:bitpos @cmd:bitop @cmd:bitfield @cmd:setrange
-    Scenario: Commands for ranges of bytes and bits are answered as computed
+    Scenario: Commands for ranges of bytes and bits are answered as the model predicts
       Given a cluster of 1 primary with 1 replica each
-      Then 4000 random requests for strings on node A are answered as computed
-      And 600 random requests for numbers on node A are answered as computed
+      Then 4000 random requests for strings on node A are answered as the model predicts
+      And 600 random requests for numbers on node A are answered as the model predicts
 
     @id:distribution/model/2 @must @since:7.0 @cmd:lpos @cmd:linsert @cmd:lrem @cmd:ltrim @cmd:sort
-    Scenario: Commands for lists are answered as computed
+    Scenario: Commands for lists are answered as the model predicts
       Given a cluster of 1 primary with 1 replica each
-      Then 4000 random requests for lists on node A are answered as computed
+      Then 4000 random requests for lists on node A are answered as the model predicts
 
     @id:distribution/model/3 @must @since:7.0 @cmd:sinter @cmd:sunion @cmd:sdiff @cmd:sintercard
-    Scenario: Commands for sets are answered as computed
+    Scenario: Commands for sets are answered as the model predicts
       Given a cluster of 1 primary with 1 replica each
-      Then 3000 random requests for sets on node A are answered as computed
+      Then 3000 random requests for sets on node A are answered as the model predicts
 
     @id:distribution/model/4 @must @since:7.0 @cmd:zadd @cmd:zrange @cmd:zrangestore @cmd:zunionstore @cmd:zcount
-    Scenario: Commands for sorted sets are answered as computed
+    Scenario: Commands for sorted sets are answered as the model predicts
       Given a cluster of 1 primary with 1 replica each
-      Then 6000 random requests for sorted sets on node A are answered as computed
+      Then 6000 random requests for sorted sets on node A are answered as the model predicts
 
     @id:distribution/model/5 @must @since:7.0 @cmd:xadd @cmd:xtrim @cmd:xautoclaim @cmd:xreadgroup @cmd:xpending
-    Scenario: Commands for streams are answered as computed
+    Scenario: Commands for streams are answered as the model predicts
       Given a cluster of 1 primary
-      Then 4000 random requests for streams on node A are answered as computed
+      Then 4000 random requests for streams on node A are answered as the model predicts
 
     @id:distribution/model/6 @must @cmd:pfadd @cmd:pfcount @cmd:pfmerge
     Scenario: HyperLogLogs count the same in whatever order elements are added and merged
@@ -53,5 +53,5 @@ Feature: Random requests compared with a model
     Scenario: Requests in any order are redirected as computed, while slots open and close
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
-      Then 3000 random requests and transactions on node A are answered or redirected as computed
-      And 1500 random requests and transactions on node A1 are answered or redirected as computed
+      Then 3000 random requests and transactions on node A are answered or redirected as the model predicts
+      And 1500 random requests and transactions on node A1 are answered or redirected as the model predicts

@@ -1,7 +1,7 @@
 @area:endpoints
 Feature: Fixed bugs in the names of nodes
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: A node can have a human-readable name, which is saved and sent to all nodes
 

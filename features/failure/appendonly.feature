@@ -73,7 +73,7 @@ Feature: What the append-only file has
     Scenario: Neither an expiry that has passed nor a pause keeps a later command of the file from taking effect
       Given a cluster of 1 primary where "appendonly" is "yes"
       When node A is stopped
-      And the append-only file of node A is continued with:
+      And the append-only file of node A gets these commands appended:
         | command                   |
         | SET {k}1 x PXAT 1000      |
         | SET {k}2 <300000.letters> |

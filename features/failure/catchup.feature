@@ -15,7 +15,7 @@ Feature: Nodes with outdated data
       And a client sends "CLUSTER FAILOVER" to node C1
       Then the reply is simple "OK"
       And within 8 node timeouts every node names C1 as the owner of slot 12182
-      And each of the keys lies on node C1 with its value
+      And each key is stored on node C1 with its value
 
     @id:failure/behind/2 @must @needs:proxy @needs:config @cmd:cluster-failover
     Scenario: During a manual failover, the primary answers reads and delays writes
@@ -26,7 +26,7 @@ Feature: Nodes with outdated data
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       And "repl-ping-replica-period" is set to "1" on node A
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command                   | reply       |
         | SET hello acknowledged    | simple "OK" |
@@ -37,7 +37,7 @@ Feature: Nodes with outdated data
       Then there is no answer yet
       And "GET hello" sent to node A gives bulk "acknowledged"
       And "GET {hello}short" sent to node A gives null
-      When the network is whole again
+      When all network faults are removed
       Then within 5 node timeouts every node lists A1 as a primary
       And within 2 node timeouts the answer is an error that begins with "MOVED 866" or "CLUSTERDOWN"
       And within 2 node timeouts "SET hello late" sent to node A gives error "MOVED 866 <A1.addr>"
@@ -48,14 +48,14 @@ Feature: Nodes with outdated data
     Scenario: CLIENT UNPAUSE does not let the primary accept writes during a manual failover
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "SET hello acknowledged" to node A
       And a client sends "CLUSTER FAILOVER" to node A1
       Then for 1 node timeout node A1 lists A1 as a replica of A
       When a client sends "CLIENT UNPAUSE" to node A
       And a client sends the bytes "SET hello late\r\n" to node A
       Then for 1 node timeout there is no answer yet
-      When the network is whole again
+      When all network faults are removed
       Then within 5 node timeouts every node lists A1 as a primary
       And "GET hello" sent to node A1 gives bulk "acknowledged"
 
@@ -63,12 +63,12 @@ Feature: Nodes with outdated data
     Scenario: WAIT on the primary does not keep its replica from taking over
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "SET hello acknowledged" to node A
       And a client sends "CLUSTER FAILOVER" to node A1
       Then for 1 node timeout node A1 lists A1 as a replica of A
       When a client sends "WAIT 2 100" to node A
-      And the network is whole again
+      And all network faults are removed
       Then within 5 node timeouts every node lists A1 as a primary
 
     @id:failure/behind/6 @must @since:7.0 @cmd:cluster-failover @cmd:client-pause
@@ -87,7 +87,7 @@ Feature: Nodes with outdated data
     Scenario: During a manual failover, a transaction with writes is delayed
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "SET hello acknowledged" to node A
       And a client sends the bytes "MULTI\r\nSET hello late\r\n" to node A
       Then the answer is simple "OK"
@@ -95,7 +95,7 @@ Feature: Nodes with outdated data
       Then for 1 node timeout node A1 lists A1 as a replica of A
       When the client sends the rest, "EXEC\r\n"
       Then for 1 node timeout "GET hello" sent to node A gives bulk "acknowledged"
-      When the network is whole again
+      When all network faults are removed
       Then within 5 node timeouts every node lists A1 as a primary
       And "GET hello" sent to node A1 gives bulk "acknowledged"
 
@@ -105,7 +105,7 @@ Feature: Nodes with outdated data
     Scenario: A new replica without data does not take over when its primary is killed
       Given a cluster of 3 primaries and 1 node without slots
       And key "hello" holds "world"
-      When replication between node A and node D stands still
+      When replication between node A and node D is stalled
       And a client sends "CLUSTER REPLICATE <A.id>" to node D
       Then within 5 node timeouts every node lists D as a replica of A
       When node A is killed
@@ -117,7 +117,7 @@ Feature: Nodes with outdated data
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "world"
       And every replica is in sync
-      When replication between node A and node B1 stands still
+      When replication between node A and node B1 is stalled
       And a client sends "CLUSTER REPLICATE <A.id>" to node B1
       Then within 5 node timeouts every node lists B1 as a replica of A
       When a client sends "CLUSTER REPLICATE <A.id>" to node B1
@@ -133,7 +133,7 @@ Feature: Nodes with outdated data
       And a puppet X joins
       When puppet X claims slots 0-5460 with config epoch 99
       Then within 2 node timeouts every node lists A1 as a replica of X
-      When puppet X answers nothing any more
+      When puppet X stops answering
       Then within 4 node timeouts nodes B, C, A1 mark node X as "fail"
       And for 3 node timeouts nodes A, A1 are replicas
 
@@ -147,13 +147,13 @@ Feature: Nodes with outdated data
       Given a cluster of 1 primary with 2 replicas each
       And key "hello" holds "shared"
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "SET {hello}old as-long-as-SELECT-and-1" to node A
       Then within 2 node timeouts the key count of node A2 is 2
       When a client sends "CLUSTER FAILOVER TAKEOVER" to node A1
       Then within 5 node timeouts every node lists A as a replica of A1
       When a client sends "SET {hello}new 1" to node A1
-      And the network is whole again
+      And all network faults are removed
       Then within 15 node timeouts a read-only client of node A reads "1" from key "{hello}new"
       And within 15 node timeouts a read-only client of node A2 reads "1" from key "{hello}new"
       And the key counts of nodes A, A1, A2 are 2
@@ -169,7 +169,7 @@ Feature: Nodes with outdated data
       When node A is cut off from the others
       Then within 5 node timeouts node A reports cluster_state "fail"
       When "cluster-node-timeout" is set to "5000" on node A
-      And the network is whole again
+      And all network faults are removed
       Then for 1 node timeout node A reports cluster_state "fail"
       And "SET hello 1" sent to node A gives an error that begins with "CLUSTERDOWN"
       And within 10 node timeouts every node reports cluster_state "ok"
@@ -181,7 +181,7 @@ Feature: Nodes with outdated data
       When node A1 is cut off from the others
       Then within 5 node timeouts node A1 reports cluster_state "fail"
       When "cluster-node-timeout" is set to "5000" on node A1
-      And the network is whole again
+      And all network faults are removed
       And within 10 node timeouts node A1 lists nodes A, B, C as connected
       Then within 1 node timeout node A1 reports cluster_state "ok"
 
@@ -246,7 +246,7 @@ Feature: Nodes with outdated data
       Given a cluster of 1 primary with 2 replicas each
       And key "hello" holds "x"
       And every replica is in sync
-      When replication between node A and node A2 stands still
+      When replication between node A and node A2 is stalled
       And a client sends "SET hello missed" to node A
       Then within 2 node timeouts a read-only client of node A1 reads "missed" from key "hello"
       When node A is killed
@@ -293,10 +293,10 @@ Feature: Nodes with outdated data
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       And "repl-backlog-size" is set to "16384" on node A
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And every link between node A and node A1 breaks
       And 200 keys in slot 866 with values from 1000 to 2000 bytes
-      And the network is whole again
+      And all network faults are removed
       Then within 15 node timeouts the key count of node A1 is 200
       And within 5 node timeouts each replica holds the same data as its primary
 
@@ -533,15 +533,15 @@ Feature: Nodes with outdated data
       And every replica is in sync
       And "repl-diskless-sync-delay" is set to "0" on node A
       And "repl-backlog-ttl" is set to "1" on node A
-      When replication between node A and node A1 stands still
-      And replication between node A and node A2 stands still
+      When replication between node A and node A1 is stalled
+      And replication between node A and node A2 is stalled
       And every link between node A and node A1 breaks
       And every link between node A and node A2 breaks
       Then within 5 node timeouts INFO replication on node A says:
         | field               | value |
         | repl_backlog_active | 0     |
       When a client sends "SET hello missed" to node A
-      And the network is whole again
+      And all network faults are removed
       Then within 10 node timeouts a read-only client of node A1 reads "missed" from key "hello"
       And within 10 node timeouts a read-only client of node A2 reads "missed" from key "hello"
 
@@ -567,7 +567,7 @@ Feature: Nodes with outdated data
       And everything between nodes arrives in pieces of 97 bytes
       And 2 keys in slot 866 with values from 500000 to 500000 bytes
       And every link between node A and node A1 breaks
-      And the network is whole again
+      And all network faults are removed
       Then within 10 node timeouts the key count of node A1 is 2
       And INFO stats on node A says:
         | field           | value |
@@ -624,7 +624,7 @@ Feature: Nodes with outdated data
     Scenario: A replica notices that its primary has stopped sending
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And "repl-timeout" is set to "1" on node A1
       Then within 3 node timeouts INFO replication on node A1 says:
         | field              | value |
@@ -648,11 +648,11 @@ Feature: Nodes with outdated data
     Scenario: No acknowledged write is lost when a primary is stopped under load and its replica takes over
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
-      And 3 clients write to and read from 30 keys whatever happens
-      And within 3 node timeouts every key is written anew
+      And 3 clients write to and read from 30 keys, and retry after any error
+      And within 3 node timeouts every key is written again
       When node A is stopped
       Then within 8 node timeouts every running node lists A1 as a primary
-      And within 5 node timeouts every key is written anew
+      And within 5 node timeouts every key is written again
       When the clients stop
       Then no acknowledged write is lost
 

@@ -10,7 +10,7 @@ Feature: Missing files and full disks
     Scenario: A node whose directory has been removed gives no vote, and stops
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
-      When the folder of node A is taken away
+      When the folder of node A is deleted
       And puppet X asks node A for its vote in the next epoch although its primary is up
       Then for 1 node timeout node A has given puppet X 0 votes
       And within 1 node timeout node A does not answer
@@ -22,7 +22,7 @@ Feature: Missing files and full disks
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
       When node A1 is killed
-      And the folder of node A1 is taken away
+      And the folder of node A1 is deleted
       And node A1 is restarted
       Then node A1 has another id than before
       And for 2 node timeouts CLUSTER INFO on node A1 says:
@@ -40,7 +40,7 @@ Feature: Missing files and full disks
       When the disk of node A is full
       And puppet X asks node A for its vote in the next epoch although its primary is up
       Then within 1 node timeout node A has given puppet X its vote or has ended
-      When the disk of node A has room again
+      When the disk of node A has free space again
       And node A is restarted
       Then within 5 node timeouts node A lists nodes B, C, X, Y as connected
       When puppet Y asks node A for its vote in the same epoch although its primary is up
@@ -55,7 +55,7 @@ Feature: Missing files and full disks
       And a client sends "CLUSTER BUMPEPOCH" to node B
       Then within 3 node timeouts node A does not answer
       And nodes.conf of node A names all 3 nodes, marks one as "myself" and ends with currentEpoch and lastVoteEpoch
-      When the disk of node A has room again
+      When the disk of node A has free space again
       And node A is restarted
       Then node A has the id it had before
       And within 10 node timeouts every node reports cluster_state "ok"
@@ -68,7 +68,7 @@ Feature: Missing files and full disks
       And a client sends "CLUSTER SAVECONFIG" to node A
       Then the reply is an error that begins with "ERR error saving the cluster node config"
       And nodes.conf of node A names all 3 nodes, marks one as "myself" and ends with currentEpoch and lastVoteEpoch
-      When the disk of node A has room again
+      When the disk of node A has free space again
       And a client sends "CLUSTER SAVECONFIG" to node A
       Then the reply is simple "OK"
 
@@ -96,7 +96,7 @@ Feature: Missing files and full disks
       When the disk of node A is full
       And a client sends "BGSAVE" to node A
       Then within 5 node timeouts "SET hello y" sent to node A gives an error that begins with "MISCONF"
-      When the disk of node A has room again
+      When the disk of node A has free space again
       And a client sends to node A:
         | command     | reply       |
         | SAVE        | simple "OK" |
@@ -116,7 +116,7 @@ Feature: Missing files and full disks
         | command                                                                                | reply     |
         | EVAL "redis.call('SET', KEYS[1], string.rep('x', 50000)) redis.call('INCR', KEYS[2])" 2 {k}1 {k}2 | null |
       Then within 5 node timeouts "SET {k}3 x" sent to node A gives an error that begins with "MISCONF"
-      When the disk of node A has room again
+      When the disk of node A has free space again
       Then within 10 node timeouts "SET {k}3 x" sent to node A gives simple "OK"
       And for 2 node timeouts "GET {k}3" sent to node A gives bulk "x"
       When node A is killed

@@ -39,7 +39,7 @@ Feature: Failover
       Given a cluster of 3 primaries with 2 replicas each
       And key "hello" holds "world"
       And every replica is in sync
-      When replication between node A1 and node A2 stands still
+      When replication between node A1 and node A2 is stalled
       And a client sends "CLUSTER FAILOVER" to node A1
       Then within 10 node timeouts every node lists A2 as a replica of A1
       When nodes A, A1 are killed together
@@ -58,7 +58,7 @@ Feature: Failover
       Given a cluster of 3 primaries with 2 replicas each
       And key "hello" holds "old"
       And every replica is in sync
-      When replication between node A and node A2 stands still
+      When replication between node A and node A2 is stalled
       And a client sends to node A:
         | command       | reply       |
         | SET hello new | simple "OK" |
@@ -151,7 +151,7 @@ Feature: Failover
       And within 3 node timeouts the key count of node C2 is 100
       And node C is killed
       Then within 10 node timeouts every running node names C2 as the owner of slot 12182
-      And each of the keys lies on node C2 with its value
+      And each key is stored on node C2 with its value
       And node C1 has sent node A no auth-req
 
     @id:failure/failover/11 @must @needs:kill @cmd:cluster-replicate
@@ -293,11 +293,11 @@ Feature: Failover
     Scenario: With cluster-slot-stats-enabled yes, a manual failover under load loses no write
       Given a cluster of 1 primary with 1 replica each where "cluster-slot-stats-enabled" is "yes"
       And every replica is in sync
-      And 3 clients write to and read from 30 keys whatever happens
-      And within 3 node timeouts every key is written anew
+      And 3 clients write to and read from 30 keys, and retry after any error
+      And within 3 node timeouts every key is written again
       When a client sends "CLUSTER FAILOVER" to node A1
       Then within 5 node timeouts every node lists A1 as a primary
-      And within 5 node timeouts every key is written anew
+      And within 5 node timeouts every key is written again
       When the clients stop
       Then no acknowledged write is lost
 
@@ -350,7 +350,7 @@ Feature: Failover
     Scenario: If the replica hangs during a manual failover, the primary accepts writes again
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends "SET hello 1" to node A
       And a client sends "CLUSTER FAILOVER" to node A1
       Then within 1 node timeout node A1 has sent node A a mfstart
@@ -359,7 +359,7 @@ Feature: Failover
       Then there is no answer yet
       And within 10 node timeouts the answer is simple "OK"
       When node A1 is resumed
-      And the network is whole again
+      And all network faults are removed
       Then within 10 node timeouts every replica is in sync with its primary
       And every node lists A1 as a replica of A
 
@@ -369,7 +369,7 @@ Feature: Failover
       And every replica is in sync
       And "cluster-replica-validity-factor" is set to "1" on node A1
       And "repl-ping-replica-period" is set to "1" on node A1
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       Then for 4 node timeouts node A1 is a replica
       When a client sends "CLUSTER FAILOVER FORCE" to node A1
       Then within 3 node timeouts every node lists A1 as a primary
@@ -436,7 +436,7 @@ Feature: Failover
       Then within 10 node timeouts CLUSTER INFO on node A1 says:
         | field                 | value       |
         | cluster_current_epoch | from 7 to 9 |
-      When the network is whole again
+      When all network faults are removed
       Then within 15 node timeouts node A1 lists A1 as a primary
 
   Rule: A replica with cluster-replica-no-failover yes does not take over

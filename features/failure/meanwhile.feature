@@ -8,7 +8,7 @@ Feature: What goes on during a failover, a synchronization or a shutdown
     Scenario: WAIT, PUBLISH, scripts and expired keys during the pause do not stop a manual failover
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command           | reply       |
         | SET {k}1 x PX 30  | simple "OK" |
@@ -25,7 +25,7 @@ Feature: What goes on during a failover, a synchronization or a shutdown
         | WAIT 1 40                                           | integer 0 |
         | EXISTS {k}1 {k}2                                    | integer 1 |
         | EVAL_RO "return redis.call('GET', KEYS[1])" 1 {k}2  | bulk "x"  |
-      And the network is whole again
+      And all network faults are removed
       Then within 5 node timeouts every node lists A as a replica of A1
       And within 2 node timeouts the clients that wait are answered:
         | answer                            | client  |
@@ -41,13 +41,13 @@ Feature: What goes on during a failover, a synchronization or a shutdown
     Scenario: Two replicas that synchronize at the same time while clients write have all data
       Given a cluster of 1 primary with 2 replicas each
       And every replica is in sync
-      And 3 clients write to and read from 30 keys whatever happens
-      And within 3 node timeouts every key is written anew
+      And 3 clients write to and read from 30 keys, and retry after any error
+      And within 3 node timeouts every key is written again
       When a client sends to node A:
         | command                  | reply       |
         | DEBUG CHANGE-REPL-ID     | simple "OK" |
         | CLIENT KILL TYPE replica | integer 2   |
-      Then within 10 node timeouts every key is written anew
+      Then within 10 node timeouts every key is written again
       And within 10 node timeouts every replica is in sync with its primary
       When the clients stop
       Then within 5 node timeouts each replica holds the same data as its primary

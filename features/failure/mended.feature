@@ -1,7 +1,7 @@
 @area:failure
 Feature: Fixed bugs of replication
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: A replica accepts both forms of a snapshot, and then applies the stream
 

@@ -185,7 +185,7 @@ Feature: A replica that cannot apply what its primary sends
     Scenario: A replica announces its plain port if it replicates without TLS, or has no TLS port
       Given a cluster of 1 primary and 2 nodes without slots
       And "repl-diskless-sync-delay" is set to "0" on node A
-      And every node takes clients in plain text as well
+      And every node also accepts clients in plain text
       And within 5 node timeouts CLUSTER NODES on nodes B, C gives clients by TLS the TLS port of every node, and those in plain text the other
       And "tls-replication" is set to "no" on node B
       When a client sends "CLUSTER REPLICATE <A.id>" to node B

@@ -398,10 +398,10 @@ Feature: The link between a replica and its primary
       And "repl-backlog-size" is set to "9000000" on node A
       And "client-output-buffer-limit" is set to "replica 300000 0 0" on node A
       And "CONFIG RESETSTAT" sent to node A gives simple "OK"
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And every link between node A and node A1 breaks
       And 20 keys in slot 866 with values from 100000 to 100000 bytes
-      And the network is whole again
+      And all network faults are removed
       Then within 10 node timeouts the key count of node A1 is 20
       And INFO stats on node A says:
         | field     | value |
@@ -442,7 +442,7 @@ Feature: The link between a replica and its primary
       And every replica is in sync
       And "client-output-buffer-limit" is set to "replica 3000000 0 0" on node A
       And "CONFIG RESETSTAT" sent to node A gives simple "OK"
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command                                                                                  | reply |
         | EVAL "for i = 1, 30 do redis.call('SET', KEYS[1], string.rep('x', 1000000)) end" 1 hello | null  |

@@ -302,10 +302,10 @@ Feature: What outlives a restart, a snapshot and a new role
       When a client sends the bytes "MONITOR\r\n" to node A1
       Then the answer is simple "OK"
       When a client sends "SET {k}1 x" to node A
-      Then within 1 node timeout the client that monitors is shown "SET {k}1 x"
+      Then within 1 node timeout MONITOR shows "SET {k}1 x"
       When a client sends "CLUSTER FAILOVER TAKEOVER" to node A1
       And a client sends "SET {k}2 y" to node A1
-      Then within 1 node timeout the client that monitors is shown "SET {k}2 y"
+      Then within 1 node timeout MONITOR shows "SET {k}2 y"
 
     @id:failure/survival/12 @must @since:7.0 @needs:config @cmd:cluster-failover @cmd:info
     Scenario: A key that expired before a takeover is deleted and counted by the new primary, with an event
@@ -438,7 +438,7 @@ Feature: What outlives a restart, a snapshot and a new role
         | SAVE                                                                | an error that begins with "ERR" |
         | DBSIZE                                                              | integer 3                       |
       And node A is killed
-      And the disk of node A has room again
+      And the disk of node A has free space again
       And node A is restarted
       Then within 5 node timeouts the key count of node A is 2
 
@@ -520,7 +520,7 @@ Feature: What outlives a restart, a snapshot and a new role
         | CLIENT KILL TYPE replica | integer 1   |
         | SET {k}2 x               | simple "OK" |
       Then for 1 node timeout the key count of node A is 2
-      When the disk of node A1 has room again
+      When the disk of node A1 has free space again
       Then within 15 node timeouts the key count of node A1 is 2
       And within 10 node timeouts every replica is in sync with its primary
 
@@ -528,7 +528,7 @@ Feature: What outlives a restart, a snapshot and a new role
     Scenario: A node whose directory has been removed cannot save, and goes on serving
       Given a cluster of 1 primary
       And key "{k}1" holds "x"
-      When the folder of node A is taken away
+      When the folder of node A is deleted
       And a client sends to node A:
         | command    | reply                           |
         | SAVE       | an error that begins with "ERR" |

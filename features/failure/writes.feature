@@ -10,10 +10,10 @@ Feature: Acknowledged writes
     Scenario: After a primary is killed under reads and writes, clients can write every key again
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
-      And 3 clients write to and read from 30 keys whatever happens
+      And 3 clients write to and read from 30 keys, and retry after any error
       When node A is killed
       Then within 8 node timeouts every running node lists A1 as a primary
-      And within 5 node timeouts every key is written anew
+      And within 5 node timeouts every key is written again
       When the clients stop
       Then every running node reports cluster_state "ok"
 
@@ -22,10 +22,10 @@ Feature: Acknowledged writes
     @id:failure/writes/2 @must @needs:pause
     Scenario: No acknowledged write is lost when a primary hangs for half a node timeout
       Given a cluster of 3 primaries
-      And 3 clients write to and read from 30 keys whatever happens
-      And within 3 node timeouts every key is written anew
-      When node A stands still for half a node timeout
-      Then within 3 node timeouts every key is written anew
+      And 3 clients write to and read from 30 keys, and retry after any error
+      And within 3 node timeouts every key is written again
+      When node A is paused for half a node timeout
+      Then within 3 node timeouts every key is written again
       When the clients stop
       Then no acknowledged write is lost
 
@@ -33,11 +33,11 @@ Feature: Acknowledged writes
     Scenario: No acknowledged write is lost when a primary is cut off from its replica
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
-      And 3 clients write to and read from 30 keys whatever happens
+      And 3 clients write to and read from 30 keys, and retry after any error
       When node A is cut off from node A1
       Then for 2 node timeouts node A1 lists A1 as a replica of A
-      And within 3 node timeouts every key is written anew
-      When the network is whole again
+      And within 3 node timeouts every key is written again
+      When all network faults are removed
       And the clients stop
       Then within 15 node timeouts every replica is in sync with its primary
       And no acknowledged write is lost
@@ -48,12 +48,12 @@ Feature: Acknowledged writes
     Scenario: No acknowledged write is lost when the old primary learns late of a manual failover
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
-      And 3 clients write to and read from 30 keys whatever happens
-      And within 3 node timeouts every key is written anew
+      And 3 clients write to and read from 30 keys, and retry after any error
+      And within 3 node timeouts every key is written again
       When all frames from every node to node A take half a node timeout longer
       And a client sends "CLUSTER FAILOVER" to node A1
       Then within 5 node timeouts every node lists A1 as a primary
-      And within 5 node timeouts every key is written anew
+      And within 5 node timeouts every key is written again
       When the clients stop
       Then no acknowledged write is lost
       And no client read an older value than one it had seen acknowledged
@@ -86,7 +86,7 @@ Feature: Acknowledged writes
         | field              | value |
         | master_link_status | up    |
       And "WAIT 1 5000" sent to node A gives integer 1
-      When replication between node A and node A1 stands still
+      When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command     | reply       |
         | SET hello y | simple "OK" |

@@ -19,7 +19,7 @@ Feature: Interoperability: failover
       Then within 8 node timeouts every node names <primary> as the owner of slot <slot>
       And within 8 node timeouts every node lists <replica> as a replica of <primary>
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And within 10 node timeouts a read-only client of each replica reads every key of its primary
       And the clients saw ASK or MOVED
       And no two primaries that own slots have the same config epoch

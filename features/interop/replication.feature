@@ -62,7 +62,7 @@ Feature: Interoperability: replication
       And within 5 node timeouts every node lists <node> as a replica of <primary>
       And within 15 node timeouts the key count of node <node> is 60
       And a client sends "READONLY" to node <node>
-      And within 5 node timeouts each of the keys lies on node <node> with its value
+      And within 5 node timeouts each key is stored on node <node> with its value
 
       Examples:
         | primary | node | slot |
@@ -80,7 +80,7 @@ Feature: Interoperability: replication
       And the clients stop
       Then within 15 node timeouts each replica holds as many keys as its primary
       And within 5 node timeouts a read-only client of each replica reads every key of its primary
-      And every write that was acknowledged is there, once
+      And every acknowledged write is stored exactly once
 
       Examples:
         | replica | slots      |
@@ -102,7 +102,7 @@ Feature: Interoperability: replication
       When the clients stop
       Then within 10 node timeouts a read-only client of each replica reads every key of its primary
       And each replica holds as many keys as its primary
-      And every write that was acknowledged is there, once
+      And every acknowledged write is stored exactly once
 
       Examples:
         | primary | slots     |

@@ -42,10 +42,10 @@ Feature: Interoperability: slot migration
       And 4 clients write to and read from those slots without pause
       When slots 5461-5760 are moved from node B to node A
       And the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no client read an older value than one it had seen acknowledged
       And the clients saw ASK or MOVED
-      And the keys of slots 5461-5760 lie on node A and nowhere else
+      And the keys of slots 5461-5760 are stored on node A and nowhere else
       And within 3 node timeouts every node assigns slots 0-5760 to A, 5761-10922 to B, 10923-16383 to C
       And within 5 node timeouts each replica holds as many keys as its primary
       And no node has an open slot
@@ -87,11 +87,11 @@ Feature: Interoperability: slot migration
       And a cluster client writes 300 keys of every kind of slots <slots>, some of which expire
       When slots <slots> are moved from node <from> to node <to>
       Then within 3 node timeouts every node names <to> as the owner of slot <slot>
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
       And within 5 node timeouts each replica holds the same data as its primary
       When slots <slots> are moved from node <to> to node <from>
       Then within 3 node timeouts every node names <from> as the owner of slot <slot>
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
       And within 5 node timeouts each replica holds the same data as its primary
       And no node has an open slot
 
@@ -118,7 +118,7 @@ Feature: Interoperability: slot migration
       And within 5 node timeouts every node gives the same ids, addresses, roles and slots in CLUSTER NODES
       And within 5 node timeouts every node reports cluster_state "ok"
       And no primary has an open slot
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
       And within 10 node timeouts each replica holds the same data as its primary
       And within 5 node timeouts redis-cli --cluster check of every running node finds nothing wrong
 

@@ -11,11 +11,11 @@ Feature: Migrating slots while clients work
       And 4 clients write to and read from those slots without pause
       When slots 0-400 are moved from node A to node B
       And the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no client read an older value than one it had seen acknowledged
       And the clients saw ASK or MOVED
       And every node assigns slots 401-5460 to A, 0-400 and 5461-10922 to B, 10923-16383 to C
-      And the keys of slots 0-400 lie on node B and nowhere else
+      And the keys of slots 0-400 are stored on node B and nowhere else
       And no node has an open slot
 
     @id:migration/live/2 @must @cmd:migrate
@@ -24,7 +24,7 @@ Feature: Migrating slots while clients work
       And a cluster client writes 500 keys of slots 0-100
       When slots 0-100 are moved from node A to node B
       And slots 0-100 are moved from node B to node A
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And every node assigns slots 0-5460 to A, 5461-10922 to B, 10923-16383 to C
 
   Rule: If a node is killed during a migration, every key is still on one of the two sides
@@ -36,4 +36,4 @@ Feature: Migrating slots while clients work
       And slot 866 is migrating from node A to node B
       When node B is killed
       Then a MIGRATE of every key of slot 866 from node A to node B fails with an error that begins with "IOERR"
-      And each of the keys lies on node A with its value
+      And each key is stored on node A with its value

@@ -1,7 +1,7 @@
 @area:migration
 Feature: Fixed bugs of migration
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: The source serves the keys that it has, and answers ASK for those that it does not have
 

@@ -95,7 +95,7 @@ Feature: MIGRATE
       Given 500 keys in slot 866 with values from 0 to 20000 bytes
       And slot 866 is migrating from node A to node B
       When node A migrates all keys of slot 866 to node B, 100 at a time
-      Then each of the keys lies on node B with its value, and not on node A
+      Then each key is stored on node B with its value, and not on node A
 
     @id:migration/migrate/4 @must @cmd:migrate
     Scenario: MIGRATE of a missing key replies NOKEY

@@ -9,8 +9,8 @@ Feature: The source of a migration is replaced
       Puppets are the targets. The connection to Y is idle by then, and X has acknowledged one of two keys.
 
       Given a cluster of 1 primary with 1 replica each
-      And a puppet X that nobody has met
-      And a puppet Y that nobody has met
+      And a puppet X that no node has met
+      And a puppet Y that no node has met
       And puppet X answers a RESTORE with "+OK"
       And puppet X answers a RESTORE with "+OK" after a node timeout
       And puppet Y answers a RESTORE with "+OK"

@@ -195,14 +195,14 @@ Feature: MIGRATE of several keys
       Given a cluster of 3 primaries
       And key "hello" holds "old"
       And slot 866 is migrating from node A to node B
-      When migration between node A and node B stands still
+      When migration between node A and node B is stalled
       And a client sends "MIGRATE <B.ip> <B.port> hello 0 10000" to node A and waits
       Then there is no answer yet
       And the key count of node B is 0
       And there is no answer yet
       When a client sends "SET hello new" to node A and waits
       Then there is no answer yet
-      When the network is whole again
+      When all network faults are removed
       Then within 2 node timeouts the answer is error "ASK 866 <B.addr>"
       And the key count of node A is 0
       And the key count of node B is 1
@@ -216,13 +216,13 @@ Feature: MIGRATE of several keys
         | command       | reply           |
         | MULTI         | simple "OK"     |
         | SET hello new | simple "QUEUED" |
-      And migration between node A and node B stands still
+      And migration between node A and node B is stalled
       And a client sends "MIGRATE <B.ip> <B.port> hello 0 10000" to node A and waits
       Then there is no answer yet
       And the key count of node B is 0
       When another client sends "EXEC" to node A without waiting
       Then there is no answer yet
-      When the network is whole again
+      When all network faults are removed
       Then within 2 node timeouts another client receives error "ASK 866 <B.addr>"
       And the key count of node A is 0
       And the key count of node B is 1

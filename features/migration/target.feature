@@ -6,7 +6,7 @@ Feature: The connection to the target of MIGRATE
 
   Background:
     Given a cluster of 1 primary
-    And a puppet X that nobody has met
+    And a puppet X that no node has met
     And keys "{k}1", "{k}2" hold "x"
 
   Rule: MIGRATE tries once more if its connection ends before the first key is acknowledged, and otherwise fails at once

@@ -13,7 +13,7 @@ Feature: Every blocking command, served in every way
         | field                   | value |
         | aof_enabled             | 1     |
         | aof_rewrite_in_progress | 0     |
-      Then clients that wait on node A get the same as if they asked after each of these:
+      Then blocked clients on node A get the same replies as if they polled after each of these:
         | they wait for a | before                 | writes                                        |
         | list            |                        | RPUSH $1 a b c                                |
         | list            |                        | LPUSH $1 a b c d e f g h i j                  |
@@ -46,7 +46,7 @@ Feature: Every blocking command, served in every way
         | field                   | value |
         | aof_enabled             | 1     |
         | aof_rewrite_in_progress | 0     |
-      Then clients that wait on node A get the same as if they asked after each of these:
+      Then blocked clients on node A get the same replies as if they polled after each of these:
         | they wait for a | before                    | writes                                                |
         | sorted set      |                           | ZADD $1 1 a 2 b 3 c 4 d                               |
         | sorted set      |                           | ZADD $1 1 a 2 b; ZREM $1 a                            |
@@ -77,7 +77,7 @@ Feature: Every blocking command, served in every way
         | field                   | value |
         | aof_enabled             | 1     |
         | aof_rewrite_in_progress | 0     |
-      Then clients that wait on node A get the same as if they asked after each of these:
+      Then blocked clients on node A get the same replies as if they polled after each of these:
         | they wait for a | before                               | writes                                    |
         | stream          |                                      | XADD $1 1-1 f v                           |
         | stream          |                                      | XADD $1 1-1 f v; XADD $1 6-1 f v          |
@@ -100,7 +100,7 @@ Feature: Every blocking command, served in every way
     @id:multikey/everywait/4 @must @since:7.2 @cmd:blpop @cmd:xread @cmd:xreadgroup
     Scenario: Clients that wait get nothing of a transaction that takes its data away, and the first of their keys
       Given a cluster of 1 primary
-      Then clients that wait on node A get the same as if they asked after each of these:
+      Then blocked clients on node A get the same replies as if they polled after each of these:
         | they wait for a | before                     | writes                                    |
         | list            |                            | RPUSH $5 a b; RPUSH $1 c d                |
         | sorted set      |                            | ZADD $1 1 a; ZADD $5 2 b 3 c              |

@@ -105,7 +105,7 @@ Feature: Transactions and scripts on one node
         | command                                                                                                                                 | reply     |
         | EVAL "redis.call('SET',KEYS[1],1) redis.call('SET',KEYS[2],string.rep('x',3000000)) return redis.call('INCR',KEYS[3])" 3 {t}1 {t}2 {t}3 | integer 1 |
       Then for 1 node timeout "EVAL_RO return(redis.call('EXISTS',KEYS[1])==redis.call('EXISTS',KEYS[2])) 2 {t}1 {t}3" sent to node A1 gives integer 1
-      And the network is whole again
+      And all network faults are removed
       And within 10 node timeouts each replica holds the same data as its primary
 
   Rule: A script sees the data of a single moment, and what it has written is kept even if it fails

@@ -45,7 +45,7 @@ Feature: Lost and late frames
       And slot 866 is migrating from node A to node B
       When everything between nodes arrives in pieces of 97 bytes
       And node A migrates all keys of slot 866 to node B, 60 at a time
-      Then each of the keys lies on node B with its value, and not on node A
+      Then each key is stored on node B with its value, and not on node A
       And within 3 node timeouts the key count of node B1 is 60
       And within 3 node timeouts the key count of node A1 is 0
       And for 3 node timeouts every node does not suspect node A
@@ -96,7 +96,7 @@ Feature: Lost and late frames
       And node A is killed
       Then within 6 node timeouts node B has sent node A1 an auth-ack
       And for 2 node timeouts node A1 lists A1 as a replica of A
-      When the network is whole again
+      When all network faults are removed
       Then within 8 node timeouts every running node lists A1 as a primary
 
     @id:partition/frames/8 @must @needs:proxy @needs:kill
@@ -108,7 +108,7 @@ Feature: Lost and late frames
       Then within 6 node timeouts node A1 has sent node B an auth-req
       And for 2 node timeouts node A1 lists A1 as a replica of A
       And nodes B, C have sent node A1 no auth-ack
-      When the network is whole again
+      When all network faults are removed
       Then within 8 node timeouts every running node lists A1 as a primary
 
     @id:partition/frames/17 @must @needs:proxy @needs:kill
@@ -123,7 +123,7 @@ Feature: Lost and late frames
       And for 2 node timeouts nodes C1, C2 are replicas
       And node A has sent node C2 no auth-ack
       And node B has sent node C1 no auth-ack
-      When the network is whole again
+      When all network faults are removed
       Then within 8 node timeouts exactly one of C1, C2 is a primary on every running node
       And within 5 node timeouts the other of C1, C2 is its replica on every running node
 
@@ -168,7 +168,7 @@ Feature: Lost and late frames
       When mfstart frames from node A1 to node A are lost
       And a client sends "CLUSTER FAILOVER" to node A1
       Then within 1 node timeout node A1 has sent node A a mfstart
-      When the network is whole again
+      When all network faults are removed
       And a client sends "CLUSTER FAILOVER" to node A1
       Then the reply is simple "OK"
       And within 2 node timeouts every node lists A1 as a primary
@@ -180,11 +180,11 @@ Feature: Lost and late frames
       When auth-ack frames from every node to node A1 are lost
       And a client sends "CLUSTER FAILOVER" to node A1
       Then within 3 node timeouts node B has sent node A1 an auth-ack
-      And node A says on the bus that it holds back writes
+      And node A announces on the bus that it pauses writes
       When a client sends "SET hello 1" to node A and waits
       Then within 8 node timeouts the answer is simple "OK"
-      And within 1 node timeout node A says on the bus that it takes writes
-      When the network is whole again
+      And within 1 node timeout node A announces on the bus that it accepts writes
+      When all network faults are removed
       Then for 4 node timeouts every node lists A1 as a replica of A
       When a client sends "CLUSTER FAILOVER" to node A1
       Then within 2 node timeouts every node lists A1 as a primary
@@ -241,7 +241,7 @@ Feature: Lost and late frames
       And update frames from every node to node A2 are lost
       And a client sends "CLUSTER FAILOVER" to node A1
       Then within 2 node timeouts node A2 lists A as a replica of A1
-      When the network is whole again
+      When all network faults are removed
       Then within 4 node timeouts every node lists A2 as a replica of A1
 
     @id:partition/frames/22 @must @needs:proxy @cmd:cluster-failover

@@ -24,7 +24,7 @@ Feature: Split networks
       And node A is cut off from the others
       And within 8 node timeouts nodes B, C list A1 as a primary
       And "SET hello 1" sent to node A1 gives simple "OK"
-      When the network is whole again
+      When all network faults are removed
       Then within 8 node timeouts every node lists A as a replica of A1
       And within 8 node timeouts every node reports cluster_state "ok"
       And within 8 node timeouts every node names A1 as the owner of slot 866
@@ -42,7 +42,7 @@ Feature: Split networks
         | command   | reply                                   |
         | READONLY  | simple "OK"                             |
         | GET hello | error "CLUSTERDOWN The cluster is down" |
-      When the network is whole again
+      When all network faults are removed
       Then within 8 node timeouts every node reports cluster_state "ok"
 
   Rule: If neither side has the majority, no node is marked as failed and none is elected
@@ -55,7 +55,7 @@ Feature: Split networks
       And nodes A, B mark nodes C, D as "fail?"
       And nodes C, D mark nodes A, B as "fail?"
       And for 2 node timeouts nodes A, B mark nodes C, D as "fail?"
-      When the network is whole again
+      When all network faults are removed
       Then within 8 node timeouts every node reports cluster_state "ok"
       And every node lists nodes A, B, C, D as connected
 
@@ -70,7 +70,7 @@ Feature: Split networks
       And for 3 node timeouts node C lists nodes A, B, C as connected
       And every node reports cluster_state "ok"
       And node A has sent node C no fail frame about node B
-      When the network is whole again
+      When all network faults are removed
       Then within 3 node timeouts every node lists nodes A, B, C as connected
 
     @id:partition/split/6 @must @needs:proxy
@@ -81,7 +81,7 @@ Feature: Split networks
       Then within 3 node timeouts node A1 marks node A as "fail?"
       And for 3 node timeouts node A1 lists A1 as a replica of A
       And no running node has asked for votes
-      When the network is whole again
+      When all network faults are removed
       Then within 10 node timeouts every replica is in sync with its primary
 
   Rule: A broken link is opened again, and does not make a node suspected

@@ -257,7 +257,7 @@ Feature: Kinds of connections
         | large  |                                                               | the end of the connection                                             |
         | small  | EXEC                                                          | array [simple "OK"]                                                   |
       And "maxclients" is set to "1" on node A
-      Then node A has no room for another client
+      Then node A rejects another client
       When clients send to node A:
         | client | command                                                       | reply                                                                 |
         | plain  | PING                                                          | simple "PONG"                                                         |

@@ -1,7 +1,7 @@
 @area:pubsub
 Feature: Fixed bugs of Pub/Sub
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: A shard channel belongs to the slot of its name, and its messages stay within the shard
 

@@ -680,7 +680,7 @@ Feature: Publish and subscribe
     Scenario: A published message is delivered from a known node, but not from an unknown one
       Given a cluster of 3 primaries
       And a puppet X joins
-      And a puppet Y that nobody has met
+      And a puppet Y that no node has met
       When a client subscribes to channel "news" on node A
       And puppet Y publishes "forged" on channel "news" to node A
       Then for 1 node timeout no subscriber has received anything

@@ -498,7 +498,7 @@ Feature: Commands while a node is not in its normal state
         | DEL {k}1                                                          | integer 1                                                        |
         | CONFIG SET stop-writes-on-bgsave-error yes                        | simple "OK"                                                      |
         | DEL {k}1                                                          | an error that begins with "MISCONF"                              |
-      And the disk of node A has room again
+      And the disk of node A has free space again
 
   Rule: COMMAND GETKEYSANDFLAGS tells for each key whether the command reads, changes or deletes it
 

@@ -1,7 +1,7 @@
 @area:redirection
 Feature: Fixed bugs in finding the keys of commands
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: COMMAND tells clients which arguments of a command are its keys
 

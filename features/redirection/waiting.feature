@@ -192,7 +192,7 @@ Feature: Clients that wait while other things happen
     @id:redirection/waiting/8 @must @needs:tls @cmd:blpop
     Scenario: A client with TLS that waits is redirected to the TLS port, although the nodes have plain ports too
       Given a cluster of 2 primaries
-      And every node takes clients in plain text as well
+      And every node also accepts clients in plain text
       And within 5 node timeouts CLUSTER NODES on node A gives clients by TLS the TLS port of every node, and those in plain text the other
       When a client sends "BLPOP hello 0" to node A and waits
       Then there is no answer yet
@@ -207,5 +207,5 @@ Feature: Clients that wait while other things happen
       And an atomic move of slots 866-866 from node A to node B begins
       Then within 5 node timeouts node B names B as the owner of slot 866
       When a client sends "SET hello new" to node A and waits
-      And the network is whole again
+      And all network faults are removed
       Then within 5 node timeouts the answer is error "MOVED 866 <B.addr>"

@@ -8,7 +8,7 @@ Feature: Every rule of users
     @id:secure/everyrule/1 @must @since:7.0 @cmd:acl-dryrun @cmd:acl-setuser @cmd:command
     Scenario: Names, categories, keys and selectors allow and refuse every command as COMMAND describes it
       Given a node that serves every slot
-      Then by the rules of users, node A allows and refuses every command as COMMAND describes it
+      Then the ACL of node A allows and refuses every command as COMMAND describes it
 
   Rule: ACL LOAD replaces all users by those of the file, or none if a line is wrong
 

@@ -1,7 +1,7 @@
 @area:secure
 Feature: Fixed bugs with TLS
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: Each client gets the ports for its own kind of connection
 

@@ -9,7 +9,7 @@ Feature: TLS
     @id:secure/ports/1 @must @needs:tls @cmd:get
     Scenario: MOVED has the TLS port for clients with TLS, and the other port for clients without
       Given a cluster of 3 primaries
-      And every node takes clients in plain text as well
+      And every node also accepts clients in plain text
       And within 5 node timeouts CLUSTER NODES on node B gives clients by TLS the TLS port of every node, and those in plain text the other
       When a client in plain text sends "GET hello" to node B
       Then the reply is error "MOVED 866 <A.ip>:<A.plainport>"
@@ -18,7 +18,7 @@ Feature: TLS
     @id:secure/ports/2 @must @needs:tls @cmd:cluster-slots @cmd:cluster-nodes
     Scenario: CLUSTER SLOTS and NODES show the TLS ports to clients with TLS, and the others to the rest
       Given a cluster of 3 primaries
-      When every node takes clients in plain text as well
+      When every node also accepts clients in plain text
       Then within 5 node timeouts CLUSTER SLOTS on nodes A, B, C gives clients by TLS the TLS port of every node, and those in plain text the other
       And within 5 node timeouts CLUSTER NODES on nodes A, B, C gives clients by TLS the TLS port of every node, and those in plain text the other
 
@@ -38,7 +38,7 @@ Feature: TLS
     @id:secure/ports/5 @should @needs:tls @needs:config @cmd:get
     Scenario: Clients with and without TLS get the ports announced for them
       Given a cluster of 3 primaries
-      And every node takes clients in plain text as well
+      And every node also accepts clients in plain text
       When "cluster-announce-client-port" is set to "7777" on node A
       Then "GET hello" sent to node B gives error "MOVED 866 <A.addr>"
       When "cluster-announce-client-tls-port" is set to "8888" on node A
@@ -50,14 +50,14 @@ Feature: TLS
     Scenario: CLUSTER SHARDS shows both ports of a node
       Given a cluster of 3 primaries
       Then CLUSTER SHARDS on every node gives node A no plain-port
-      When every node takes clients in plain text as well
+      When every node also accepts clients in plain text
       Then within 5 node timeouts CLUSTER SHARDS on every node gives node A the tls-port integer <A.port>
       And within 5 node timeouts CLUSTER SHARDS on every node gives node A the plain-port integer <A.plainport>
 
     @id:secure/ports/7 @must @since:7.2 @needs:tls @needs:kill @needs:restart @cmd:cluster-shards
     Scenario: A restarted node still has both ports of a node that is down
       Given a cluster of 2 primaries
-      When every node takes clients in plain text as well
+      When every node also accepts clients in plain text
       Then within 5 node timeouts CLUSTER SHARDS on node B gives node A the plain-port integer <A.plainport>
       And "CLUSTER SAVECONFIG" sent to node B gives simple "OK"
       When nodes A, B are killed together
@@ -82,26 +82,26 @@ Feature: TLS
     @id:secure/clients/1 @must @needs:tls @cmd:ping
     Scenario: A node refuses clients without a valid certificate
       Given a cluster of 1 primary
-      Then node A serves a client with a certificate of the cluster
-      And node A turns away a client in plain text
-      And node A turns away a client without a certificate
-      And node A turns away a client with an expired certificate
-      And node A turns away a client with a certificate of strangers
+      Then node A accepts a client with a certificate of the cluster
+      And node A rejects a client in plain text
+      And node A rejects a client without a certificate
+      And node A rejects a client with an expired certificate
+      And node A rejects a client with a certificate from an unknown CA
 
     @id:secure/clients/2 @must @needs:tls @needs:config @cmd:ping
     Scenario: With tls-auth-clients optional, a client needs no certificate, but an invalid one is refused
       Given a cluster of 1 primary
       When "tls-auth-clients" is set to "optional" on node A
-      Then node A serves a client without a certificate
-      And node A turns away a client with a certificate of strangers
+      Then node A accepts a client without a certificate
+      And node A rejects a client with a certificate from an unknown CA
 
     @id:secure/clients/3 @must @needs:tls @needs:config @cmd:ping
     Scenario: With tls-auth-clients no, clients with any or no certificate are accepted, but need TLS
       Given a cluster of 1 primary
       When "tls-auth-clients" is set to "no" on node A
-      Then node A serves a client without a certificate
-      And node A serves a client with a certificate of strangers
-      And node A turns away a client in plain text
+      Then node A accepts a client without a certificate
+      And node A accepts a client with a certificate from an unknown CA
+      And node A rejects a client in plain text
 
   Rule: The cluster bus accepts only peers with a certificate of the authority, whatever the setting for clients
 
@@ -109,11 +109,11 @@ Feature: TLS
     Scenario: The cluster bus refuses peers without a valid certificate
       Given a cluster of 1 primary
       When "tls-auth-clients" is set to "no" on node A
-      Then node A answers a peer with a certificate of the cluster
-      And node A turns away a peer in plain text
-      And node A turns away a peer without a certificate
-      And node A turns away a peer with an expired certificate
-      And node A turns away a peer with a certificate of strangers
+      Then node A accepts a peer with a certificate of the cluster
+      And node A rejects a peer in plain text
+      And node A rejects a peer without a certificate
+      And node A rejects a peer with an expired certificate
+      And node A rejects a peer with a certificate from an unknown CA
 
   Rule: CONFIG SET replaces certificates while the cluster serves
 
@@ -128,4 +128,4 @@ Feature: TLS
       Then every node shows its new certificate
       And for 2 node timeouts every node reports cluster_state "ok"
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once

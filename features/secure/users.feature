@@ -8,7 +8,7 @@ Feature: The rules of users
     @id:secure/users/1 @must @since:7.0 @cmd:acl-setuser @cmd:acl-dryrun
     Scenario: Rules allow commands, subcommands and categories
       Given a node that serves every slot
-      Then by the rules of a user, node A refuses:
+      Then with these ACL rules, node A refuses:
         | rules                  | command           | refused                   |
         | ~*                     | GET k             | command get               |
         | ~*                     | AUTH x            | nothing                   |
@@ -81,7 +81,7 @@ Feature: The rules of users
     @id:secure/users/2 @must @since:7.0 @cmd:acl-setuser @cmd:acl-dryrun
     Scenario: Rules allow keys and channels by their patterns, for reading and for writing
       Given a node that serves every slot
-      Then by the rules of a user, node A refuses:
+      Then with these ACL rules, node A refuses:
         | rules                            | command                                      | refused         |
         | +@all                            | GET k                                        | key k           |
         | +@all ~k                         | GET k                                        | nothing         |
@@ -533,7 +533,7 @@ Feature: The rules of users
       And keys "hello", "{hello}2" hold "x"
       And "ACL SETUSER mover on >secret ~hello +@all" sent to node B gives simple "OK"
       And slot 866 is migrating from node A to node B
-      And by the rules of a user, node A refuses:
+      And with these ACL rules, node A refuses:
         | rules       | command                       | refused |
         | +@all ~a*   | MIGRATE h 1 a1 0 1            | nothing |
         | +@all ~a*   | MIGRATE h 1 "" 0 1 KEYS a1 b2 | key b2  |

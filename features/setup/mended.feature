@@ -1,7 +1,7 @@
 @area:setup
 Feature: Fixed bugs in forming and showing a cluster
   Releases of Redis or Valkey have failed these scenarios.
-  Source: the changes of Redis and Valkey that features/mended.yaml names.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
 
   Rule: CLUSTER NODES shows the same nodes, roles, slots and config epochs on every node
 

@@ -72,7 +72,7 @@ Feature: Replicas
       And within 2 node timeouts every node lists A1 as a primary
       And every node names A as the owner of slot 866
       And the key count of node A1 is 0
-      And nodes A, A1 are not of one shard
+      And nodes A, A1 are not in the same shard
       When node A1 is restarted
       Then within 3 node timeouts every node lists A1 as a primary
 

@@ -177,7 +177,7 @@ Feature: What a node remembers after a restart
       And within 1 node timeout every node names X as the owner of slot 0
       When puppet X claims slot 0 with config epoch 99
       Then within 1 node timeout every node gives puppet X config epoch 99
-      When puppet X answers nothing any more
+      When puppet X stops answering
       And node A is killed
       And node A is restarted
       Then node A gives puppet X config epoch 99
@@ -208,10 +208,10 @@ Feature: What a node remembers after a restart
     @id:setup/restart/13 @must @since:7.2 @needs:restart @cmd:cluster-myshardid
     Scenario: After a restart, a node has the same shard id as before
       Given a cluster of 3 primaries with 1 replica each
-      Then within 3 node timeouts nodes A, A1 are of one shard
+      Then within 3 node timeouts nodes A, A1 are in the same shard
       When node A is restarted
-      Then node A is of the same shard as before
-      And within 3 node timeouts nodes A, A1 are of one shard
+      Then node A is in the same shard as before
+      And within 3 node timeouts nodes A, A1 are in the same shard
 
   Rule: nodes.conf has a line for every node, and the epochs
 
@@ -255,7 +255,7 @@ Feature: What a node remembers after a restart
       And nodes.conf of node A1 puts it into a shard of its own
       And node A1 is restarted
       Then within 5 node timeouts every node lists A1 as a replica of A
-      And within 5 node timeouts nodes A, A1 are of one shard
+      And within 5 node timeouts nodes A, A1 are in the same shard
 
     @id:setup/nodesconf/8 @must @since:7.2 @needs:kill @needs:restart @needs:nodes-conf-edit @cmd:cluster-replicate
     Scenario: A node that is already in the shard of a primary can become its replica and take over

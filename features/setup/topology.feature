@@ -46,7 +46,7 @@ Feature: Cluster information
     @id:setup/nodes/5 @must @cmd:cluster-nodes @needs:kill
     Scenario: CLUSTER NODES shows whether each node is connected, and when it last answered
       Given a cluster of 3 primaries
-      Then for 2 node timeouts CLUSTER NODES on node A dates the last pong of node C at most 2 node timeouts back
+      Then for 2 node timeouts CLUSTER NODES on node A shows a pong of node C that is at most 2 node timeouts old
       And CLUSTER NODES on node A gives node C the link bulk "connected"
       And within 1 node timeout CLUSTER NODES on node A gives node C the ping-sent integer 0
       When node C is killed
@@ -243,24 +243,24 @@ Feature: Cluster information
     @id:setup/shard-id/1 @must @since:7.2 @cmd:cluster-myshardid
     Scenario: A primary and its replicas have the same shard id, which no other shard has
       Given a cluster of 3 primaries with 1 replica each
-      Then within 3 node timeouts nodes A, A1 are of one shard
-      And within 3 node timeouts nodes B, B1 are of one shard
-      And nodes A, B are not of one shard
-      And nodes A, C are not of one shard
+      Then within 3 node timeouts nodes A, A1 are in the same shard
+      And within 3 node timeouts nodes B, B1 are in the same shard
+      And nodes A, B are not in the same shard
+      And nodes A, C are not in the same shard
 
     @id:setup/shard-id/2 @must @since:7.2 @cmd:cluster-myshardid @cmd:cluster-reset
     Scenario: After a hard reset, a replica has a new shard id
       Given a cluster of 1 primary with 1 replica each
-      Then within 3 node timeouts nodes A, A1 are of one shard
+      Then within 3 node timeouts nodes A, A1 are in the same shard
       When a client sends "CLUSTER RESET HARD" to node A1
-      Then nodes A, A1 are not of one shard
+      Then nodes A, A1 are not in the same shard
 
     @id:setup/shard-id/4 @must @since:7.2 @cmd:cluster-myshardid @cmd:cluster-replicate
     Scenario: A replica that is moved to another primary joins its shard
       Given a cluster of 2 primaries with 1 replica each
       And every replica is in sync
       When a client sends "CLUSTER REPLICATE <B.id>" to node A1
-      Then within 3 node timeouts nodes B, B1, A1 are of one shard
+      Then within 3 node timeouts nodes B, B1, A1 are in the same shard
 
     @id:setup/help/1 @must @harmless @cmd:cluster-help
     Scenario: CLUSTER HELP lists the subcommands
@@ -281,7 +281,7 @@ Feature: Cluster information
     @id:setup/saveconfig/2 @must @cmd:cluster-saveconfig @needs:wipe
     Scenario: CLUSTER SAVECONFIG returns an error if nodes.conf cannot be written
       Given a cluster of 3 primaries
-      When the folder of node A is taken away
+      When the folder of node A is deleted
       And a client sends "CLUSTER SAVECONFIG" to node A
       Then the reply is an error that begins with "ERR error saving the cluster node config"
 

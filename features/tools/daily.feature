@@ -68,10 +68,10 @@ Feature: redis-cli inspects, fills and configures clusters
     @id:tools/import/1 @must @needs:redis-cli @needs:outsider @cmd:migrate @cmd:scan
     Scenario: redis-cli --cluster import copies or moves the keys of a server without cluster mode
       Given a cluster of 3 primaries
-      And a server S that is no cluster node holds 300 keys
+      And a server S without cluster mode holds 300 keys
       When redis-cli runs "--cluster import <A.addr> --cluster-from <S.addr> --cluster-copy"
       Then redis-cli succeeds
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
       And a cluster client reads every one of the keys back
       And server S still holds all of its keys
       When redis-cli runs "--cluster import <A.addr> --cluster-from <S.addr> --cluster-replace"

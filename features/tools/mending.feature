@@ -15,7 +15,7 @@ Feature: redis-cli finds and repairs problems
     Scenario: redis-cli --cluster check reports a slot without an owner
       Given a cluster of 3 primaries
       When every node is told to delete slot 866
-      Then redis-cli --cluster check finds fault with the cluster
+      Then redis-cli --cluster check finds a problem
 
   Rule: fix closes open slots, wherever their keys are
 
@@ -29,7 +29,7 @@ Feature: redis-cli finds and repairs problems
       Then redis-cli succeeds
       And within 3 node timeouts every node gives the same ids, addresses, roles and slots in CLUSTER NODES
       And no node has an open slot
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
       And redis-cli --cluster check of every running node finds nothing wrong
 
     @id:tools/fix/2 @must @since:7.0 @needs:redis-cli @cmd:cluster-setslot
@@ -43,7 +43,7 @@ Feature: redis-cli finds and repairs problems
       Then redis-cli succeeds
       And within 3 node timeouts every node gives the same ids, addresses, roles and slots in CLUSTER NODES
       And no node has an open slot
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
 
     @id:tools/fix/3 @must @needs:redis-cli @cmd:cluster-setslot
     Scenario: redis-cli --cluster fix closes a migrating slot that is no longer importing at the target

@@ -13,10 +13,10 @@ Feature: redis-cli migrates slots
       Then redis-cli succeeds
       And within 3 node timeouts every node assigns slots 200-5460 to A, 0-199 and 5461-10922 to B, 10923-16383 to C
       When the clients stop
-      Then every write that was acknowledged is there, once
+      Then every acknowledged write is stored exactly once
       And no client read an older value than one it had seen acknowledged
       And the clients saw ASK or MOVED
-      And the keys of slots 0-199 lie on node B and nowhere else
+      And the keys of slots 0-199 are stored on node B and nowhere else
       And no node has an open slot
       And within 5 node timeouts each replica holds the same data as its primary
       And redis-cli --cluster check of every running node finds nothing wrong
@@ -29,7 +29,7 @@ Feature: redis-cli migrates slots
       Then redis-cli succeeds
       And within 3 node timeouts every node names C as the owner of slot 0
       And within 3 node timeouts every node names C as the owner of slot 5461
-      And each of the keys has the value and the expiry it had, and lies on the owner of its slot alone
+      And each key has the value and the expiry it had, and is stored only on the owner of its slot
       And no node has an open slot
 
   Rule: rebalance gives each primary its share of the slots
@@ -42,7 +42,7 @@ Feature: redis-cli migrates slots
       Then redis-cli succeeds
       And within 3 node timeouts CLUSTER SLOTS on every node names each slot once, with the owner that CLUSTER NODES names
       And every node counts 5814 slots of A, 5285 of B, 5285 of C
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
       And a cluster client reads every one of the keys back
       And redis-cli --cluster check of every running node finds nothing wrong
 
@@ -54,7 +54,7 @@ Feature: redis-cli migrates slots
       Then redis-cli succeeds
       And within 3 node timeouts CLUSTER SLOTS on every node names each slot once, with the owner that CLUSTER NODES names
       And every node counts 5285 slots of A, 5285 of B, 5285 of C, 529 of D
-      And each of the keys lies on the node that owns its slot, and nowhere else
+      And each key is stored on the node that owns its slot, and nowhere else
       And a cluster client reads every one of the keys back
 
     @id:tools/rebalance/3 @must @needs:redis-cli

@@ -157,7 +157,7 @@ func (c *Cluster) awaitShards(ctx context.Context) error {
 				return err
 			}
 			if len(shards.Items) > c.Shape.Primaries+c.Shape.Spares {
-				return fmt.Errorf("%s tells of %d shards", m.Name, len(shards.Items))
+				return fmt.Errorf("%s lists %d shards", m.Name, len(shards.Items))
 			}
 		}
 		return nil

@@ -9,8 +9,8 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 )
 
-// TestGuestRequests checks which requests reach a cluster that others use, and that they use only the suite's keys.
-func TestGuestRequests(t *testing.T) {
+// TestSharedRequests checks which requests reach a cluster that others use, and that they use only the suite's keys.
+func TestSharedRequests(t *testing.T) {
 	g := &Shared{c: &Cluster{Shape: catalogue.Shape{Primaries: 1}, Members: []*Member{{}}}, id: "abcdefgh",
 		allowed: OwnKeys, toReal: map[int]int{}, toScenario: map[int]int{}, written: map[string]bool{}}
 	g.realSlots = [][]int{slotsIn([]wire.SlotRange{{From: 100, To: 200}})}

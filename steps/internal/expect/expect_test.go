@@ -125,7 +125,7 @@ func TestOrderOfMapsAndSets(t *testing.T) {
 	}
 }
 
-func TestFits(t *testing.T) {
+func TestMatchesPattern(t *testing.T) {
 	for _, c := range []struct {
 		want, got string
 		holds     bool

@@ -10,19 +10,38 @@ type Topic struct {
 	Statements []Sentence
 }
 
-// Sentence defines a step.
+// Sentence defines a step. Define makes one, and its methods add declarations.
 type Sentence struct {
 	Expr   string // a regular expression for the whole step
 	Method any    // gets the captures, and the table of the step if it has one
-	// IsDeprecated is set for the former wording of a step. It still works; docs/steps.md does not list it.
+	// IsDeprecated is set for a step that only the features of users may still have. docs/steps.md does not list it.
 	IsDeprecated bool
+
+	former []string // earlier expressions
+	needs  needs
 }
 
 // Define returns the step with a regular expression and the function that gets its captures.
 func Define(expr string, method any) Sentence { return Sentence{Expr: expr, Method: method} }
 
-// Deprecated marks a step that only the features of users may still have.
+// Deprecated marks a released step that another one with different captures has replaced.
 func (s Sentence) Deprecated() Sentence {
 	s.IsDeprecated = true
 	return s
+}
+
+// Formerly adds the released wording of a step that was reworded. It must have the same captures, and match no step
+// that the new one matches.
+func (s Sentence) Formerly(expr string) Sentence {
+	s.former = append(s.former, expr)
+	return s
+}
+
+// Wordings returns the step, and a deprecated one for each former wording.
+func (s Sentence) Wordings() []Sentence {
+	all := []Sentence{s}
+	for _, expr := range s.former {
+		all = append(all, Sentence{Expr: expr, Method: s.Method, IsDeprecated: true, needs: s.needs})
+	}
+	return all
 }

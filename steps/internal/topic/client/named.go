@@ -19,13 +19,14 @@ import (
 // in order.
 
 func (t *topic) namedClientActions() []step.Sentence {
-	return []step.Sentence{step.Define(`clients send to node `+step.Node+`:`, t.namedClientsSend)}
+	return []step.Sentence{step.Define(`clients send to node `+step.Node+`:`, t.namedClientsSend).SendsTable(1)}
 }
 
 func (t *topic) namedClientStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`CLIENT LIST on node `+step.Node+` shows:`, t.clientListShows),
-		step.Define(`node `+step.Node+` has no room for another client`, t.rejectsNewClient),
+		step.Define(`node `+step.Node+` rejects another client`, t.rejectsNewClient).
+			Formerly(`node ` + step.Node + ` has no room for another client`),
 	}
 }
 

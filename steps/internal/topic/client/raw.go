@@ -17,21 +17,22 @@ import (
 
 func (t *topic) rawClientActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`a client sends "([^"]*)" to node `+step.Node+` and waits`, t.sendsAndWaits),
-		step.Define(`a client sends the bytes (".*") to node `+step.Node, t.sendsBytes),
-		step.Define(`a client sends the bytes (".*") to node `+step.Node+` one by one`, t.sendsEachByte),
-		step.Define(`a client sends (\d+) bytes (".*") to node `+step.Node, t.sendsManyBytes),
+		step.Define(`a client sends "([^"]*)" to node `+step.Node+` and waits`, t.sendsAndWaits).Sends("$1"),
+		step.Define(`a client sends the bytes (".*") to node `+step.Node, t.sendsBytes).SendsBytes(1).OnAnyShape(),
+		step.Define(`a client sends the bytes (".*") to node `+step.Node+` one by one`, t.sendsEachByte).SendsBytes(1),
+		step.Define(`a client sends (\d+) bytes (".*") to node `+step.Node, t.sendsManyBytes).SendsBytes(2),
 		step.Define(`the client sends the rest, (".*")`, t.sendsRest),
 	}
 }
 
 func (t *topic) rawClientStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the answer is (.+)`, t.answerIs),
+		step.Define(`the answer is (.+)`, t.answerIs).OnAnyShape(),
 		step.Define(`there is no answer yet`, t.noAnswerYet),
 		step.Define(`no other answer follows`, t.noOtherAnswer),
 		step.Define(`the connection is closed`, t.connectionIsClosed),
-		step.Define(`the client that monitors is shown "([^"]*)"`, t.isMonitored),
+		step.Define(`MONITOR shows "([^"]*)"`, t.isMonitored).
+			Formerly(`the client that monitors is shown "([^"]*)"`),
 	}
 }
 

@@ -19,27 +19,30 @@ const whichClient = `(a|the first|another) client`
 
 func (t *topic) clientActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(whichClient+` sends "([^"]*)" to node `+step.Node, t.sends),
-		step.Define(whichClient+` sends "([^"]*)" to node `+step.Node+` without waiting`, t.sendsWithoutWaiting),
-		step.Define(whichClient+` sends to node `+step.Node+`:`, t.sendsAll),
-		step.Define(whichClient+` sends to node `+step.Node+` in one pipeline:`, t.sendsPipeline),
-		step.Define(`the client follows the redirection`, t.followsRedirection),
-		step.Define(`every node answers each of these itself:`, t.everyNodeAnswers),
+		step.Define(whichClient+` sends "([^"]*)" to node `+step.Node, t.sends).Sends("$2").OnAnyShape(),
+		step.Define(whichClient+` sends "([^"]*)" to node `+step.Node+` without waiting`, t.sendsWithoutWaiting).
+			Sends("$2"),
+		step.Define(whichClient+` sends to node `+step.Node+`:`, t.sendsAll).SendsTable(0).OnAnyShape(),
+		step.Define(whichClient+` sends to node `+step.Node+` in one pipeline:`, t.sendsPipeline).
+			SendsTable(0).OnAnyShape(),
+		step.Define(`the client follows the redirection`, t.followsRedirection).OnAnyShape(),
+		step.Define(`every node answers each of these itself:`, t.everyNodeAnswers).SendsTable(0).OnAnyShape(),
 	}
 }
 
 func (t *topic) clientStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the reply is (.+)`, t.replyIs),
+		step.Define(`the reply is (.+)`, t.replyIs).Expects("$1").OnAnyShape(),
 		step.Define(whichClient+` receives (.+)`, t.receives),
-		step.Define(`"([^"]*)" sent to node `+step.Node+` gives (.+)`, t.Gives),
-		step.Define(`the client was redirected once, to node `+step.Node, t.wasRedirectedTo),
+		step.Define(`"([^"]*)" sent to node `+step.Node+` gives (.+)`, t.Gives).Sends("$1").Expects("$3").OnAnyShape(),
+		step.Define(`the client was redirected once, to node `+step.Node, t.wasRedirectedTo).OnAnyShape(),
 		step.Define(`a key of slot (\d+) is served by node `+step.Node+
 			`, and every other node says MOVED to ([A-Z]\d?)`,
-			t.slotIsServedBy),
-		step.Define(`a value written under "([^"]*)" on node `+step.Node+` can be read there`, t.canBeWrittenAndRead),
+			t.slotIsServedBy).OnAnyShape(),
+		step.Define(`a value written under "([^"]*)" on node `+step.Node+` can be read there`, t.canBeWrittenAndRead).
+			WritesKeys().OnAnyShape(),
 		step.Define(`a read-only client of node `+step.Node+` reads "([^"]*)" from key "([^"]*)"`,
-			t.readOnlyClientReads),
+			t.readOnlyClientReads).OnAnyShape(),
 	}
 }
 

@@ -22,9 +22,10 @@ import (
 // is there. Blocking commands never block in a transaction, which provides the expected replies without a model.
 
 func (t *topic) blockingCommandStatements() []step.Sentence {
-	return []step.Sentence{step.Define(`clients that wait on node `+step.Node+
-		` get the same as if they asked after each of these:`,
-		t.blockingMatchesPolling)}
+	return []step.Sentence{step.Define(`blocked clients on node `+step.Node+
+		` get the same replies as if they polled after each of these:`,
+		t.blockingMatchesPolling).
+		Formerly(`clients that wait on node ` + step.Node + ` get the same as if they asked after each of these:`)}
 }
 
 // blockingRequests lists the requests of the blocked clients, by the first column of the table. $1 is the key that gets

@@ -2,7 +2,6 @@ package commands
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,20 +18,40 @@ const everyKeyChange = `every write command on node ` + step.Node + ` that chang
 
 func (t *topic) keyChangeStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(everyKeyChange+`stops the transactions that watch it`, func(name string) error {
-			return t.everyChangeIsNoticed(name, "the transaction stops", watchObserver{t}, streamMetadataWrites)
-		}),
-		step.Define(everyKeyChange+`invalidates it for clients that cache it`, func(name string) error {
-			return t.everyChangeIsNoticed(name, "an invalidation", &trackingObserver{pushListener{t: t}},
-				streamMetadataWrites)
-		}),
-		step.Define(everyKeyChange+`causes an event`, func(name string) error {
-			return t.everyChangeIsNoticed(name, "an event", &eventObserver{pushListener{t: t}}, withoutEvent)
-		}),
-		step.Define(everyKeyChange+`counts as a change since the last save`, func(name string) error {
-			return t.everyChangeIsNoticed(name, "a higher rdb_changes_since_last_save", &dirtyObserver{t: t}, noRequest)
-		}),
+		step.Define(everyKeyChange+`stops the transactions that watch it, except:`, except(t.everyChangeAborts)),
+		step.Define(everyKeyChange+`invalidates it for clients that cache it, except:`,
+			except(t.everyChangeInvalidates)),
+		step.Define(everyKeyChange+`causes an event, except:`, except(t.everyChangeNotifies)),
+		step.Define(everyKeyChange+`counts as a change since the last save`, t.everyChangeCounts),
+
+		step.Define(everyKeyChange+`stops the transactions that watch it`,
+			released(t.everyChangeAborts, streamMetadata...)).Deprecated(),
+		step.Define(everyKeyChange+`invalidates it for clients that cache it`,
+			released(t.everyChangeInvalidates, streamMetadata...)).Deprecated(),
+		step.Define(everyKeyChange+`causes an event`, released(t.everyChangeNotifies, "FLUSH...", "XACK...",
+			"XCLAIM ... JUSTID", "XNACK ...", "XCFGSET ...", "XADD ... IDMP ...", "V...")).Deprecated(),
 	}
+}
+
+// streamMetadata has the exemptions of two deprecated steps.
+var streamMetadata = []string{"XSETID ...", "XCFGSET ...", "XADD ... IDMP ...", "XGROUP CREATE $1 ...",
+	"XGROUP SETID ...", "XGROUP ...CONSUMER ...", "XGROUP DESTROY ...", "XREADGROUP ...", "XACK...", "XNACK ...",
+	"X...CLAIM ..."}
+
+func (t *topic) everyChangeAborts(name string, exempt exemptions) error {
+	return t.everyChangeIsNoticed(name, "the transaction stops", watchObserver{t}, exempt)
+}
+
+func (t *topic) everyChangeInvalidates(name string, exempt exemptions) error {
+	return t.everyChangeIsNoticed(name, "an invalidation", &trackingObserver{pushListener{t: t}}, exempt)
+}
+
+func (t *topic) everyChangeNotifies(name string, exempt exemptions) error {
+	return t.everyChangeIsNoticed(name, "an event", &eventObserver{pushListener{t: t}}, exempt)
+}
+
+func (t *topic) everyChangeCounts(name string) error {
+	return t.everyChangeIsNoticed(name, "a higher rdb_changes_since_last_save", &dirtyObserver{t: t}, nil)
 }
 
 // changeObserver detects changes of keys by one mechanism.
@@ -42,20 +61,8 @@ type changeObserver interface {
 	noticed(m *cluster.Member, keys []string) (map[string]bool, error)
 }
 
-// These match the requests that change a key without notifying an observer.
-var (
-	// streamMetadataWrites matches changes of a stream that leave its entries alone, such as those of its consumer
-	// groups.
-	streamMetadataWrites = regexp.MustCompile(
-		`^(XSETID|XREADGROUP|XACK|XCLAIM|XAUTOCLAIM|XNACK|XCFGSET|XADD \S+ IDMP|` +
-			`XGROUP (CREATE \S+ \S+ \S+$|SETID|CREATECONSUMER|DELCONSUMER|DESTROY))`)
-	withoutEvent = regexp.MustCompile(`^(FLUSH|XACK|XCLAIM .*JUSTID|XNACK|XCFGSET|XADD \S+ IDMP|VADD|VREM|VSETATTR)`)
-	noRequest    = regexp.MustCompile(`^$`)
-)
-
-// everyChangeIsNoticed checks that the observer notices every key that writes.txt changes. silent matches the
-// exempt requests.
-func (t *topic) everyChangeIsNoticed(name, want string, by changeObserver, silent *regexp.Regexp) error {
+// everyChangeIsNoticed checks that the observer notices every key that writes.txt changes.
+func (t *topic) everyChangeIsNoticed(name, want string, by changeObserver, exempt exemptions) error {
 	return t.eachSequence(name, func(m *cluster.Member, prefix string, requests []string) error {
 		for _, request := range requests {
 			keys := []string{prefix + "1", prefix + "2", prefix + "3"}
@@ -64,7 +71,7 @@ func (t *topic) everyChangeIsNoticed(name, want string, by changeObserver, silen
 				return err
 			}
 			for i, key := range keys {
-				if err := t.Check(name, !changed[i] || noticed[key] || silent.MatchString(request),
+				if err := t.Check(name, !changed[i] || noticed[key] || exempt.cover(request),
 					fmt.Sprintf("nothing, though %s changes $%d", request, i+1), want); err != nil {
 					return err
 				}

@@ -1,7 +1,6 @@
 package commands
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -18,8 +17,10 @@ func (t *topic) expiredKeyStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`each of these reads on node `+step.Node+` gives the same for "([^"]*)" as for "([^"]*)":`,
 			t.readsAreEqual),
+		step.Define(`every write command on node `+step.Node+` treats an expired key as missing, except:`,
+			except(t.everyWriteIgnoresExpired)),
 		step.Define(`every write command on node `+step.Node+` treats an expired key as missing`,
-			t.everyWriteIgnoresExpired),
+			released(t.everyWriteIgnoresExpired, "SPOP ...", "XADD ... * ...")).Deprecated(),
 	}
 }
 
@@ -52,7 +53,7 @@ func (t *topic) readsAreEqual(name, first, second string, table *godog.Table) er
 
 // everyWriteIgnoresExpired sends the requests of writes.txt twice. The second time, each missing key exists, but
 // has expired. The replies and the expiries must be the same.
-func (t *topic) everyWriteIgnoresExpired(name string) error {
+func (t *topic) everyWriteIgnoresExpired(name string, exempt exemptions) error {
 	return t.eachSequence(name, func(m *cluster.Member, keys string, requests []string) error {
 		for _, request := range requests {
 			var replies [2]string
@@ -72,7 +73,7 @@ func (t *topic) everyWriteIgnoresExpired(name string) error {
 				}
 				replies[i] = strings.ReplaceAll(reply.String(), prefix, "$") + expiry
 			}
-			if err := t.Check(name, replies[0] == replies[1] || isRandom.MatchString(request),
+			if err := t.Check(name, replies[0] == replies[1] || exempt.cover(request),
 				show.Text(replies[1])+" in answer to "+request, show.Text(replies[0])); err != nil {
 				return err
 			}
@@ -80,9 +81,6 @@ func (t *topic) everyWriteIgnoresExpired(name string) error {
 		return nil
 	})
 }
-
-// isRandom matches requests with different replies each time.
-var isRandom = regexp.MustCompile(`^SPOP| \* `)
 
 // fillWithExpired writes a value that expires at once to each key of a sequence that is missing.
 func (t *topic) fillWithExpired(m *cluster.Member, prefix string) error {

@@ -17,8 +17,11 @@ import (
 func (t *topic) executionModeStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`every write command on node `+step.Node+
+			` does the same in MULTI, a script and a function as alone, except:`,
+			except(t.sameInEveryMode)),
+		step.Define(`every write command on node `+step.Node+
 			` does the same in MULTI, a script and a function as alone`,
-			t.sameInEveryMode),
+			released(t.sameInEveryMode, "SPOP ...", "XADD ... IDMP ...", "FLUSH...")).Deprecated(),
 	}
 }
 
@@ -46,8 +49,6 @@ func wrapInMode(mode int, args, keys []string) [][]string {
 }
 
 var (
-	// randomEffect matches requests whose effect is random.
-	randomEffect = regexp.MustCompile(`(?m)^SPOP|^XADD \S+ IDMP`)
 	// blocks matches requests that Redis 7.0 refuses in scripts.
 	blocks = regexp.MustCompile(`(?m)^B(L|R|Z)`)
 	// clockTimes matches times in milliseconds and the stream IDs made from them, which differ between two calls.
@@ -55,8 +56,9 @@ var (
 	nullArray  = regexp.MustCompile(`null array`) // scripts reply with the other null of RESP2
 )
 
-// sameInEveryMode runs the sequences of writes.txt in each mode on separate keys, and compares replies and keys.
-func (t *topic) sameInEveryMode(name string) error {
+// sameInEveryMode runs the sequences of writes.txt in each mode on separate keys, and compares replies and keys. It
+// leaves out the sequences that have an exempt request.
+func (t *topic) sameInEveryMode(name string, exempt exemptions) error {
 	m, err := t.Node(name)
 	if err != nil {
 		return err
@@ -67,10 +69,7 @@ func (t *topic) sameInEveryMode(name string) error {
 	}
 	loaded := false
 	err = t.eachSequence(name, func(m *cluster.Member, prefix string, requests []string) error {
-		if randomEffect.MatchString(strings.Join(requests, "\n")) {
-			return nil
-		}
-		if strings.HasPrefix(requests[len(requests)-1], "FLUSH") {
+		if exempt.cover(requests...) {
 			return nil
 		}
 		if !loaded {

@@ -18,8 +18,9 @@ import (
 
 func (t *topic) keyStateActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`node `+step.Node+` has the results of every write command, and awkward values of every type`,
-			t.writeAllValues),
+		step.Define(`node `+step.Node+` has the results of every write command, and edge cases of every type`,
+			t.writeAllValues).
+			Formerly(`node ` + step.Node + ` has the results of every write command, and awkward values of every type`),
 		step.Define(`each key on node `+step.Node+` is replaced by its (copy|restored dump)`, t.replaceEach),
 		step.Define(`every key and function on node `+step.Node+` is noted`, t.noteKeyStates),
 		step.Define(`node `+step.Node+` loses the keys that an append-only file of commands cannot keep`,

@@ -18,8 +18,10 @@ func (t *topic) refusedWriteStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`no write command on node `+step.Node+` changes anything if a condition is not met`,
 			t.unmetChangesNothing),
+		step.Define(`no write command on node `+step.Node+` changes anything if a key has another type, except:`,
+			except(t.wrongTypeChangesNothing)),
 		step.Define(`no write command on node `+step.Node+` changes anything if a key has another type`,
-			t.wrongTypeChangesNothing),
+			released(t.wrongTypeChangesNothing, "V...")).Deprecated(),
 	}
 }
 
@@ -144,7 +146,7 @@ var createByType = [][]string{
 
 // wrongTypeChangesNothing runs each request of writes.txt with a key of another type in place of each of its keys.
 // A first run on copies of the keys shows which of these requests are refused.
-func (t *topic) wrongTypeChangesNothing(name string) error {
+func (t *topic) wrongTypeChangesNothing(name string, exempt exemptions) error {
 	var q *changeDetector
 	return t.eachSequence(name, func(m *cluster.Member, prefix string, requests []string) (err error) {
 		if q == nil {
@@ -153,8 +155,10 @@ func (t *topic) wrongTypeChangesNothing(name string) error {
 			}
 		}
 		for _, request := range requests {
-			if err := t.withWrongTypes(q, request, prefix); err != nil {
-				return err
+			if !exempt.cover(request) {
+				if err := t.withWrongTypes(q, request, prefix); err != nil {
+					return err
+				}
 			}
 			if _, err := t.sendOfSequence(m, request, prefix); err != nil {
 				return err
@@ -166,10 +170,6 @@ func (t *topic) wrongTypeChangesNothing(name string) error {
 
 // withWrongTypes tries one request with all types of keys. Each try has its own key prefix.
 func (t *topic) withWrongTypes(q *changeDetector, request, prefix string) error {
-	isOfVectors := request[0] == 'V' // Redis invalidates the key, although it refuses the request
-	if strings.HasPrefix(request, "FLUSH") || isOfVectors {
-		return nil
-	}
 	var tries, sent [][]string
 	var keys []string
 	b := &batch{t: t, m: q.m}

@@ -17,18 +17,23 @@ import (
 
 func (t *topic) controllerActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`(\d+) controllers? looks? after the cluster`, t.start),
-		step.Define(`another controller looks after the cluster, and knows nothing of the first`,
-			func() error { return t.start(1) }),
-		step.Define(`a controller on a small disk looks after the cluster`, t.startOnDisk),
+		step.Define(`(\d+) controllers? manages? the cluster`, t.start).
+			Formerly(`(\d+) controllers? looks? after the cluster`),
+		step.Define(`another controller manages the cluster, independently of the first`,
+			func() error { return t.start(1) }).
+			Formerly(`another controller looks after the cluster, and knows nothing of the first`),
+		step.Define(`a controller on a small disk manages the cluster`, t.startOnDisk).
+			Formerly(`a controller on a small disk looks after the cluster`),
 		step.Define(`the disk of the controller is full`, func() error { return target.FillDisk(t.disk) }),
-		step.Define(`the disk of the controller has room again`, func() error { return target.FreeDisk(t.disk) }),
+		step.Define(`the disk of the controller has free space again`, func() error { return target.FreeDisk(t.disk) }).
+			Formerly(`the disk of the controller has room again`),
 		step.Define(`an operator asks for "(GET|POST|DELETE) ([^"]*)"`,
 			func(method, path string) error { return t.asks(method, path, "") }),
 		step.Define(`an operator asks for "(GET|POST|DELETE) ([^"]*)" with (.+)`, t.asks),
 		step.Define(`the leading controller is killed`, t.killLeader),
 		step.Define(`the leading controller is paused`, t.pauseLeader),
-		step.Define(`the paused controller goes on`, t.resume),
+		step.Define(`the paused controller is resumed`, t.resume).
+			Formerly(`the paused controller goes on`),
 		step.Define(`every controller is killed and started again`, t.restart),
 	}
 }
@@ -42,8 +47,10 @@ func (t *topic) controllerStatements() []step.Sentence {
 		step.Define(`the operation says that (\d+) keys have moved`, t.countsKeys),
 		step.Define(`another controller leads`, t.anotherLeads),
 		step.Define(`every operation is completed`, t.allCompleted),
-		step.Define(`the progress of the operation has never gone back`, t.progressNeverFell),
-		step.Define(`the controller answers "GET ([^"]*)" by (\d+) and says "([^"]*)"`, t.answersGET),
+		step.Define(`the progress of the operation has never decreased`, t.progressNeverFell).
+			Formerly(`the progress of the operation has never gone back`),
+		step.Define(`the controller answers "GET ([^"]*)" with (\d+) and says "([^"]*)"`, t.answersGET).
+			Formerly(`the controller answers "GET ([^"]*)" by (\d+) and says "([^"]*)"`),
 		step.Define(`the operation has moved some slots, not all`, t.isHalfway),
 		step.Define(`the controller sees that all nodes agree`, t.seesAgreement),
 	}

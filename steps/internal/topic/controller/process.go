@@ -242,7 +242,7 @@ func (t *topic) running() (*controllerProcess, error) {
 			return t.all[i], nil
 		}
 	}
-	return nil, verdict.InvalidStep("no controller is running; start one with \"1 controller looks after the cluster\"")
+	return nil, verdict.InvalidStep("no controller is running; start one with \"1 controller manages the cluster\"")
 }
 
 // leader returns the leading controller, and waits for an election if necessary.

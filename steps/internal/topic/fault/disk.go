@@ -9,9 +9,11 @@ import (
 
 func (t *topic) diskFaultActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the folder of node `+step.Node+` is taken away`, t.wipe),
+		step.Define(`the folder of node `+step.Node+` is deleted`, t.wipe).
+			Formerly(`the folder of node ` + step.Node + ` is taken away`),
 		step.Define(`the disk of node `+step.Node+` is full`, t.fillDisk),
-		step.Define(`the disk of node `+step.Node+` has room again`, t.freeDisk),
+		step.Define(`the disk of node `+step.Node+` has free space again`, t.freeDisk).
+			Formerly(`the disk of node ` + step.Node + ` has room again`),
 	}
 }
 
@@ -23,7 +25,7 @@ func (t *topic) wipe(name string) error {
 	}
 	wiper, ok := m.Node.(target.Wiper)
 	if !ok {
-		return &verdict.Unsupported{Reason: "the target cannot take away a node's files"}
+		return &verdict.Unsupported{Reason: "the target cannot delete a node's files"}
 	}
 	m.WasDown, m.Unwritable = true, true
 	t.Reusable = false // it may keep running but cannot save nodes.conf, so the cluster is not reused

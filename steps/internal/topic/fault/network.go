@@ -21,13 +21,16 @@ func (t *topic) networkFaultActions() []step.Sentence {
 		step.Define(step.Who+` (?:is|are) cut off from the others`, t.cutOff),
 		step.Define(step.Who+` (?:is|are) cut off from `+step.Who, t.cutOffFrom),
 		step.Define(`every link between node `+step.Node+` and node `+step.Node+` breaks`, t.breakLinks),
-		step.Define(`(?:replication|migration) between node `+step.Node+` and node `+step.Node+` stands still`,
-			t.holdReplication),
+		step.Define(`(?:replication|migration) between node `+step.Node+` and node `+step.Node+` is stalled`,
+			t.holdReplication).
+			Formerly(`(?:replication|migration) between node ` + step.Node + ` and node ` + step.Node +
+				` stands still`),
 		step.Define(`everything between nodes arrives in pieces of (\d+) bytes`, t.fragment),
 		step.Define(`(all|`+frameTypes+`) frames from `+step.Who+` to `+step.Who+` are lost`, t.loseFrames),
 		step.Define(`(all|`+frameTypes+`) frames from `+step.Who+` to `+step.Who+
 			` take (half a|a quarter of a|\d+) node timeouts? longer`, t.delayFrames),
-		step.Define(`the network is whole again`, t.heal),
+		step.Define(`all network faults are removed`, t.heal).
+			Formerly(`the network is whole again`),
 	}
 }
 
@@ -36,7 +39,8 @@ const frameTypes = `[a-z-]+(?: and [a-z-]+)*`
 
 func (t *topic) networkFaultStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`node `+step.Node+` says on the bus that it (takes|holds back) writes`, t.pausedFlagIs),
+		step.Define(`node `+step.Node+` announces on the bus that it (accepts|pauses) writes`, t.pausedFlagIs).
+			Formerly(`node ` + step.Node + ` says on the bus that it (takes|holds back) writes`),
 		step.Define(step.Who+` (?:has|have) sent node `+step.Node+` (an?|no) `+step.Frame+`(?: frame)?(?: about node `+
 			step.Node+`)?`,
 			t.hasSentNode),
@@ -181,12 +185,16 @@ func (t *topic) pausedFlagIs(name, what string) error {
 		if s.From != name || s.Frame.Type > bus.Pong {
 			continue
 		}
-		got = "it takes writes"
+		got = "it accepts writes"
 		if s.Frame.Message&bus.MessagePaused != 0 {
-			got = "it holds back writes"
+			got = "it pauses writes"
 		}
 	}
-	return t.CheckEqual(name, got, "it "+what+" writes")
+	want := "it accepts writes"
+	if what == "pauses" || what == "holds back" {
+		want = "it pauses writes"
+	}
+	return t.CheckEqual(name, got, want)
 }
 
 func (t *topic) hasSentNode(subject, to, article, kind, about string) error {

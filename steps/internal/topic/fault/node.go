@@ -26,7 +26,8 @@ func (t *topic) nodeFaultActions() []step.Sentence {
 		step.Define(`every node is restarted`, t.restartAll),
 		step.Define(`node `+step.Node+` is paused`, t.pause),
 		step.Define(`node `+step.Node+` is resumed`, t.resume),
-		step.Define(`node `+step.Node+` stands still for half a node timeout`, t.pauseBriefly),
+		step.Define(`node `+step.Node+` is paused for half a node timeout`, t.pauseBriefly).
+			Formerly(`node ` + step.Node + ` stands still for half a node timeout`),
 	}
 }
 

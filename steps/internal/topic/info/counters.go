@@ -20,7 +20,7 @@ import (
 
 func (t *topic) infoCounterStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`INFO on node `+step.Node+` counts each of these requests:`, t.countsRequests),
+		step.Define(`INFO on node `+step.Node+` counts each of these requests:`, t.countsRequests).Sends("INFO"),
 	}
 }
 

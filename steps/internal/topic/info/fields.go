@@ -14,13 +14,15 @@ import (
 
 func (t *topic) infoStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`(CLUSTER INFO|INFO [a-z]+) on `+step.Who+` says:`, t.infoSays),
+		step.Define(`(CLUSTER INFO|INFO [a-z]+) on `+step.Who+` says:`, t.infoSays).
+			Sends("$1").OnAnyShapeIf(1, "INFO cluster"),
 		step.Define(`the messages that CLUSTER INFO on `+step.Who+` counts add up`, t.messagesAddUp),
-		step.Define(`INFO replication on nodes `+step.Nodes+` agrees on (\w+)`, t.infoAgrees),
+		step.Define(`INFO replication on nodes `+step.Nodes+` agrees on (\w+)`, t.infoAgrees).
+			Sends("INFO replication"),
 	}
 }
 
-// infoSays compares fields with the patterns of fits. Each field must exist.
+// infoSays compares fields with the patterns of expect.MatchesPattern. Each field must exist.
 func (t *topic) infoSays(command, subject string, table *godog.Table) error {
 	return t.Each(subject, func(m *cluster.Member) error {
 		info, err := m.Info(t.Ctx, strings.Fields(command)...)

@@ -16,17 +16,17 @@ import (
 
 func (t *topic) notedInfoActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`(CLUSTER INFO|INFO [a-z]+) on `+step.Who+` is noted`, t.noteInfo),
+		step.Define(`(CLUSTER INFO|INFO [a-z]+) on `+step.Who+` is noted`, t.noteInfo).Sends("$1"),
 	}
 }
 
 func (t *topic) notedInfoStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`INFO replication on node `+step.Node+` has as (\w+) the (\w+) that was noted on node `+step.Node,
-			t.infoEqualsNoted),
+			t.infoEqualsNoted).Sends("INFO replication"),
 		step.Define(`INFO replication on node `+step.Node+` has another (\w+) than was noted on node `+step.Node,
-			t.infoDiffersFromNoted),
-		step.Define(`(CLUSTER INFO|INFO [a-z]+) on `+step.Who+` has risen by:`, t.infoHasRisen),
+			t.infoDiffersFromNoted).Sends("INFO replication"),
+		step.Define(`(CLUSTER INFO|INFO [a-z]+) on `+step.Who+` has risen by:`, t.infoHasRisen).Sends("$1"),
 	}
 }
 

@@ -16,14 +16,17 @@ import (
 
 func (t *topic) keyCountStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the key counts? of `+step.Who+` (?:is|are) (\d+)`, t.KeyCounts),
-		step.Define(`the key counts of the nodes add up to (\d+)`, t.keyCountsAddUp),
+		step.Define(`the key counts? of `+step.Who+` (?:is|are) (\d+)`, t.KeyCounts).Sends("DBSIZE"),
+		step.Define(`the key counts of the nodes add up to (\d+)`, t.keyCountsAddUp).Sends("DBSIZE"),
 		step.Define(
 			`each node's share of the keys is what its share of the slots predicts, within (\d+) standard deviations`,
-			t.sharesAreFair),
-		step.Define(`COUNTKEYSINSLOT over all slots of each node adds up to its key count`, t.slotCountsAddUp),
-		step.Define(`GETKEYSINSLOT over all slots lists each of the keys once`, t.slotListsAddUp),
-		step.Define(`COUNTKEYSINSLOT of the slot of "([^"]*)" on its owner is (\d+)`, t.slotCountIs),
+			t.sharesAreFair).Sends("DBSIZE"),
+		step.Define(`COUNTKEYSINSLOT over all slots of each node adds up to its key count`, t.slotCountsAddUp).
+			Sends("DBSIZE", "CLUSTER COUNTKEYSINSLOT 0"),
+		step.Define(`GETKEYSINSLOT over all slots lists each of the keys once`, t.slotListsAddUp).
+			Sends("CLUSTER GETKEYSINSLOT 0 1"),
+		step.Define(`COUNTKEYSINSLOT of the slot of "([^"]*)" on its owner is (\d+)`, t.slotCountIs).
+			Sends("CLUSTER COUNTKEYSINSLOT 0"),
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 
 func (t *topic) scanStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`SCAN of every primary finds each of the keys`, t.scansAddUp),
+		step.Define(`SCAN of every primary finds each of the keys`, t.scansAddUp).Sends("SCAN 0"),
 		step.Define(`CLUSTERSCAN finds each of the keys`, t.clusterScanFinds),
 		step.Define(`SCAN of node `+step.Node+
 			` finds each of the keys, though those of slots (\d+)-(\d+) are deleted meanwhile`,
-			t.scanFindsTheRest),
+			t.scanFindsTheRest).Sends("SCAN 0"),
 	}
 }
 

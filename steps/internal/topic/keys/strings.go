@@ -14,13 +14,16 @@ import (
 
 func (t *topic) keyActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`keys? `+step.Texts+` holds? "([^"]*)"`, t.keysHold),
+		step.Define(`keys? `+step.Texts+` holds? "([^"]*)"`, t.keysHold).WritesKeys().OnAnyShape(),
 		step.Define(`key "([^"]*)" holds "([^"]*)" and expires in (\d+) seconds`, t.keyExpires),
-		step.Define(`a cluster client writes (\d+) keys`, t.writesKeys),
-		step.Define(`a cluster client writes (\d+) keys tagged "([^"]*)"`, t.writesTagged),
-		step.Define(`a cluster client writes (\d+) keys of slots (\d+)-(\d+)`, t.writesKeysOfSlots),
+		step.Define(`a cluster client writes (\d+) keys`, t.writesKeys).
+			Sends("CLUSTER SLOTS").WritesKeys().OnAnyShape(),
+		step.Define(`a cluster client writes (\d+) keys tagged "([^"]*)"`, t.writesTagged).
+			Sends("CLUSTER SLOTS").WritesKeys().OnAnyShape(),
+		step.Define(`a cluster client writes (\d+) keys of slots (\d+)-(\d+)`, t.writesKeysOfSlots).
+			Sends("CLUSTER SLOTS").WritesKeys().OnAnyShape(),
 		step.Define(`a client that knows only node `+step.Node+` writes (\d+) keys and remembers every MOVED`,
-			t.writesFollowingMoved),
+			t.writesFollowingMoved).WritesKeys().OnAnyShape(),
 		step.Define(`a client that asked node `+step.Node+` for CLUSTER SLOTS writes (\d+) keys`, t.writesWithSlotMap),
 	}
 }
@@ -28,12 +31,17 @@ func (t *topic) keyActions() []step.Sentence {
 func (t *topic) keyStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`CLUSTER KEYSLOT on node `+step.Node+
-			` agrees with an independent CRC16 for (\d+) random binary keys of up to (\d+) bytes`, t.keySlotsOfBinary),
+			` agrees with an independent CRC16 for (\d+) random binary keys of up to (\d+) bytes`, t.keySlotsOfBinary).
+			Sends("CLUSTER KEYSLOT key").OnAnyShape(),
 		step.Define(`CLUSTER KEYSLOT on node `+step.Node+
-			` agrees with an independent CRC16 for (\d+) random keys with braces in them`, t.keySlotsOfBraces),
-		step.Define(`each of the keys lies on the node that owns its slot, and nowhere else`, t.keysAreOnOwners),
-		step.Define(`a cluster client reads every one of the keys back`, t.ReadsAllBack),
-		step.Define(`it was redirected at least once`, t.wasRedirected),
+			` agrees with an independent CRC16 for (\d+) random keys with braces in them`, t.keySlotsOfBraces).
+			Sends("CLUSTER KEYSLOT key").OnAnyShape(),
+		step.Define(`each key is stored on the node that owns its slot, and nowhere else`, t.keysAreOnOwners).
+			Sends("KEYS *").
+			Formerly(`each of the keys lies on the node that owns its slot, and nowhere else`),
+		step.Define(`a cluster client reads every one of the keys back`, t.ReadsAllBack).
+			Sends("CLUSTER SLOTS").OnAnyShape(),
+		step.Define(`it was redirected at least once`, t.wasRedirected).OnAnyShape(),
 		step.Define(`it was not redirected at all`, t.wasNotRedirected),
 		step.Define(`when it writes the same keys again it is not redirected at all`, t.writesAgain),
 	}

@@ -16,7 +16,7 @@ import (
 func (t *topic) dataTypeActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`a cluster client writes (\d+) keys of every kind of slots (\d+)-(\d+), some of which expire`,
-			t.writesAllTypes),
+			t.writesAllTypes).Sends("CLUSTER SLOTS"),
 		step.Define(`(\d+) random writes of every kind go to node `+step.Node+` while the link to node `+step.Node+
 			` is cut (\d+) times`, t.writesAtRandom),
 	}
@@ -24,8 +24,9 @@ func (t *topic) dataTypeActions() []step.Sentence {
 
 func (t *topic) dataTypeStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`each of the keys has the value and the expiry it had, and lies on the owner of its slot alone`,
-			t.contentsAreKept),
+		step.Define(`each key has the value and the expiry it had, and is stored only on the owner of its slot`,
+			t.contentsAreKept).
+			Formerly(`each of the keys has the value and the expiry it had, and lies on the owner of its slot alone`),
 	}
 }
 

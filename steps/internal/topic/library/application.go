@@ -21,13 +21,17 @@ const libraryName = `([a-z]+(?:-[a-z]+)?)`
 
 func (t *topic) clientLibraryActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`an application with `+libraryName+` that is told of node `+step.Node+` alone`,
-			t.startsApplication),
-		step.Define(`an application with `+libraryName+` under a supervisor that is told of node `+step.Node+` alone`,
-			t.startsSupervised),
-		step.Define(`an application with `+libraryName+` that is told of node `+step.Node+
-			` alone and reads from replicas`,
-			t.startsReader),
+		step.Define(`an application with `+libraryName+` that knows only node `+step.Node,
+			t.startsApplication).
+			Formerly(`an application with ` + libraryName + ` that is told of node ` + step.Node + ` alone`),
+		step.Define(`an application with `+libraryName+` under a supervisor that knows only node `+step.Node,
+			t.startsSupervised).
+			Formerly(`an application with ` + libraryName + ` under a supervisor that is told of node ` + step.Node +
+				` alone`),
+		step.Define(`an application with `+libraryName+` that knows only node `+step.Node+` and reads from replicas`,
+			t.startsReader).
+			Formerly(`an application with ` + libraryName + ` that is told of node ` + step.Node +
+				` alone and reads from replicas`),
 		step.Define(`the application writes to and reads from those slots without pause`,
 			func() error { return t.applicationWorks(workload.RetryNever) }),
 		step.Define(`the application writes to and reads from those slots, and tries again while one is not served`,
@@ -39,7 +43,8 @@ func (t *topic) clientLibraryStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`the application writes (\d+) keys`, t.applicationWrites),
 		step.Define(`the application writes (\d+) keys of slots (\d+)-(\d+)`, t.applicationWritesSlots),
-		step.Define(`the application writes every one of the keys anew`, t.applicationOverwrites),
+		step.Define(`the application overwrites each of the keys`, t.applicationOverwrites).
+			Formerly(`the application writes every one of the keys anew`),
 		step.Define(`the application reads every one of the keys back`, t.applicationReads),
 		step.Define(`the application writes and reads (\d+) keys tagged "([^"]*)" in one pipeline, and in one MSET and one MGET`,
 			t.applicationBatches),
@@ -146,7 +151,7 @@ func (a *application) do(verb string, words ...string) ([]string, error) {
 	return values, nil
 }
 
-// Set and get implement storer.
+// Set and Get implement workload.KeyValueClient.
 func (a *application) Set(key, value string) error {
 	_, err := a.do("set", key, value)
 	return err

@@ -30,9 +30,11 @@ func (t *topic) migrationActions() []step.Sentence {
 
 func (t *topic) migrationStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`each of the keys lies on node `+step.Node+` with its value`, t.keysAreOn),
-		step.Define(`each of the keys lies on node `+step.Node+` with its value, and not on node `+step.Node,
-			t.keysAreOnlyOn),
+		step.Define(`each key is stored on node `+step.Node+` with its value`, t.keysAreOn).
+			Formerly(`each of the keys lies on node ` + step.Node + ` with its value`),
+		step.Define(`each key is stored on node `+step.Node+` with its value, and not on node `+step.Node,
+			t.keysAreOnlyOn).
+			Formerly(`each of the keys lies on node ` + step.Node + ` with its value, and not on node ` + step.Node),
 		step.Define(`strings of every encoding that were dumped on node `+step.Node+` and restored on node `+step.Node+
 			` are the same`,
 			t.dumpsSurvive),

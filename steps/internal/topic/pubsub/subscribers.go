@@ -149,7 +149,7 @@ func (t *topic) noneReceive() error {
 			return err
 		}
 	}
-	return t.Check("", len(t.subscribers) > 0, "nobody has subscribed", "subscribers")
+	return t.Check("", len(t.subscribers) > 0, "no subscriber", "subscribers")
 }
 
 // allAreUnsubscribed waits for the message that a node sends when it no longer serves the slot of a shard channel.
@@ -176,7 +176,7 @@ func (t *topic) eachSubscriberGets(want func(*subscriber) wire.Value) error {
 	for _, s := range t.subscribers {
 		s.seen++
 	}
-	return t.Check("", len(t.subscribers) > 0, "nobody has subscribed", "subscribers")
+	return t.Check("", len(t.subscribers) > 0, "no subscriber", "subscribers")
 }
 
 // message returns a published message in the form that the subscriber receives.

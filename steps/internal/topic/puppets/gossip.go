@@ -21,7 +21,8 @@ func (t *topic) puppetGossipActions() []step.Sentence {
 		step.Define(`puppet `+step.Puppet+` says that puppet `+step.Puppet+` has answered a minute from now`,
 			t.puppetGossipsFutureTime),
 		step.Define(`puppet `+step.Puppet+` says that puppet `+step.Puppet+` has no address`, t.puppetGossipsNoAddr),
-		step.Define(`puppet `+step.Puppet+` says nothing more of (?:node|puppet) `+step.Node, t.puppetStopsGossip),
+		step.Define(`puppet `+step.Puppet+` stops gossiping about (?:node|puppet) `+step.Node, t.puppetStopsGossip).
+			Formerly(`puppet ` + step.Puppet + ` says nothing more of (?:node|puppet) ` + step.Node),
 	}
 }
 

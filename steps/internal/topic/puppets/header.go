@@ -27,7 +27,8 @@ func (t *topic) puppetHeaderActions() []step.Sentence {
 		step.Define(`puppet `+step.Puppet+` announces a new shard id`, t.puppetNamesShard),
 		step.Define(`puppet `+step.Puppet+` says that its primary has failed, and that its own offset is (\d+)`,
 			t.puppetSendsFinalOffset),
-		step.Define(`puppet `+step.Puppet+` says that it holds back writes at offset (\d+)`, t.puppetPausesWrites),
+		step.Define(`puppet `+step.Puppet+` says that it has paused writes at offset (\d+)`, t.puppetPausesWrites).
+			Formerly(`puppet ` + step.Puppet + ` says that it holds back writes at offset (\d+)`),
 		step.Define(`puppet `+step.Puppet+` says that its host name is "([^"]*)", and adds an extension without data`,
 			t.puppetAddsEmptyExtension),
 		step.Define(`puppet `+step.Puppet+` tells node `+step.Node+` to forget puppet `+step.Puppet+

@@ -22,8 +22,9 @@ func (t *topic) puppetActions() []step.Sentence {
 		step.Define(`a puppet `+step.Puppet+` joins`, func(name string) error { return t.joins(name, "") }),
 		step.Define(`a puppet `+step.Puppet+` with the (greatest|least) id joins`, t.joinsWithID),
 		step.Define(`a puppet `+step.Puppet+` joins as a replica of node `+step.Node, t.joins),
-		step.Define(`a puppet `+step.Puppet+` that nobody has met`,
-			func(name string) error { return t.NewPuppet(name, bus.NewID()) }),
+		step.Define(`a puppet `+step.Puppet+` that no node has met`,
+			func(name string) error { return t.NewPuppet(name, bus.NewID()) }).
+			Formerly(`a puppet ` + step.Puppet + ` that nobody has met`),
 		step.Define(`puppet `+step.Puppet+` meets node `+step.Node, t.puppetMeets),
 		step.Define(`puppet `+step.Puppet+` claims `+slotOrRange+` with config epoch (\d+)`, t.puppetClaims),
 		step.Define(`puppet `+step.Puppet+` claims `+slotOrRange+` with the config epoch of node `+step.Node,
@@ -31,16 +32,18 @@ func (t *topic) puppetActions() []step.Sentence {
 		step.Define(`puppet `+step.Puppet+` claims no slots any more`, t.puppetClaimsNothing),
 		step.Define(`puppet `+step.Puppet+` becomes a replica of puppet `+step.Puppet, t.puppetFollows),
 		step.Define(`puppet `+step.Puppet+` becomes a replica of node `+step.Node, t.puppetFollowsNode),
-		step.Define(`puppet `+step.Puppet+
-			` says something that nobody understands, and then that its host name is "([^"]*)"`,
-			t.puppetExtends),
+		step.Define(`puppet `+step.Puppet+` sends an unknown extension, and then the host name "([^"]*)"`,
+			t.puppetExtends).
+			Formerly(`puppet ` + step.Puppet +
+				` says something that nobody understands, and then that its host name is "([^"]*)"`),
 		step.Define(`puppet `+step.Puppet+` sends `+step.Who+` a (ping|fail frame about node `+step.Node+`)`,
 			t.puppetSends),
 		step.Define(`puppet `+step.Puppet+` sends `+step.Who+` an update: node `+step.Node+` owns `+slotOrRange+
 			` with config epoch (\d+)`, t.puppetUpdates),
 		step.Define(`puppet `+step.Puppet+` publishes "([^"]*)" on channel "([^"]*)" to `+step.Who, t.puppetPublishes),
 		step.Define(`every node forgets puppet `+step.Puppet, t.everyNodeForgets),
-		step.Define(`puppet `+step.Puppet+` answers nothing any more`, t.puppetFallsSilent),
+		step.Define(`puppet `+step.Puppet+` stops answering`, t.puppetStopsAnswering).
+			Formerly(`puppet ` + step.Puppet + ` answers nothing any more`),
 		step.Define(`puppet `+step.Puppet+` answers again`, t.puppetAnswersAgain),
 		step.Define(`puppet `+step.Puppet+` moves to another port`, t.puppetMovesPort),
 	}
@@ -285,7 +288,7 @@ func (t *topic) puppetUpdates(name, to, about, slots string, epoch int) error {
 	})
 }
 
-func (t *topic) puppetFallsSilent(name string) error {
+func (t *topic) puppetStopsAnswering(name string) error {
 	p, err := t.Puppet(name)
 	if err == nil {
 		p.Silence(true)

@@ -21,7 +21,8 @@ func (t *topic) puppetStatements() []step.Sentence {
 		step.Define(step.Who+` (?:has|have) sent puppet `+step.Puppet+` an update: node `+step.Node+` owns `+
 			slotOrRange+
 			` with config epoch (\d+)`, t.hasSentUpdate),
-		step.Define(step.Who+` looks? for puppet `+step.Puppet+` at ([\d.]+)`, t.looksForPuppet),
+		step.Define(step.Who+` lists? puppet `+step.Puppet+` at ([\d.]+)`, t.listsPuppetAt).
+			Formerly(step.Who + ` looks? for puppet ` + step.Puppet + ` at ([\d.]+)`),
 		step.Define(`puppet `+step.Puppet+` has no links`, t.puppetHasNoLinks),
 		step.Define(step.Who+` (?:has|have) told puppet `+step.Puppet+` to forget puppet `+step.Puppet+
 			` for (\d+) to (\d+) seconds`,
@@ -33,8 +34,9 @@ func (t *topic) puppetStatements() []step.Sentence {
 		step.Define(step.Who+` (?:has|have) told puppet `+step.Puppet+` with every ping and pong since that node `+
 			step.Node+
 			` (may be failing|has failed)`, t.keepsGossiping),
-		step.Define(`node `+step.Node+` has told puppet `+step.Puppet+` its offset unasked, as a replica`,
-			t.hasSentOffset),
+		step.Define(`node `+step.Node+` has sent puppet `+step.Puppet+` its offset as a replica, unrequested`,
+			t.hasSentOffset).
+			Formerly(`node ` + step.Node + ` has told puppet ` + step.Puppet + ` its offset unasked, as a replica`),
 		step.Define(`no running node leaves puppet `+step.Puppet+` without a ping for (half a|a whole) node timeout`,
 			t.pingsInTime),
 		step.Define(step.Who+` gives? (?:node|puppet) `+step.Node+` (config epoch (\d+)|a config epoch of its own)`,
@@ -42,7 +44,7 @@ func (t *topic) puppetStatements() []step.Sentence {
 	}
 }
 
-func (t *topic) looksForPuppet(subject, name, ip string) error {
+func (t *topic) listsPuppetAt(subject, name, ip string) error {
 	return t.EachView(subject, func(v *cluster.View) error {
 		l, _ := v.Line(name)
 		return t.CheckEqual(v.Of.Name, l.Host, ip)
@@ -201,7 +203,7 @@ func (t *topic) hasSentOffset(of, name string) error {
 	sent := p.Log.Count(func(s *bus.Seen) bool {
 		return s.From == m.ID && s.Frame.Type == bus.Pong && s.Frame.Flags&bus.FlagReplica != 0
 	})
-	return t.Check(of, sent > asked, fmt.Sprintf("%d pongs to %d questions", sent, asked), "a pong to no question")
+	return t.Check(of, sent > asked, fmt.Sprintf("%d pongs for %d pings", sent, asked), "an unrequested pong")
 }
 
 // pingsInTime checks the longest time between two pings of each node, and since the last.

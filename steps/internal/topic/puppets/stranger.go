@@ -22,13 +22,16 @@ import (
 func (t *topic) busActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`a stranger sends node `+step.Node+` a PING on the bus`, t.strangerPings),
-		step.Define(`a stranger sends node `+step.Node+` bytes that are no frame`, t.strangerSendsGarbage),
+		step.Define(`a stranger sends node `+step.Node+` bytes that are not a frame`, t.strangerSendsGarbage).
+			Formerly(`a stranger sends node ` + step.Node + ` bytes that are no frame`),
 		step.Define(`a stranger sends node `+step.Node+` a PING of an unknown version on the bus`,
 			t.strangerSendsOtherVersion),
 		step.Define(`a stranger sends node `+step.Node+` (a .+) that (.+)`, t.strangerSendsMalformed),
-		step.Define(`a stranger asks node `+step.Node+` to meet (\d+) nodes? that (?:is|are) not there`,
-			t.strangerSendsMeets),
-		step.Define(`a stranger opens (\d+) links to node `+step.Node+` and says nothing`, t.strangerOpensIdleLinks),
+		step.Define(`a stranger asks node `+step.Node+` to meet (\d+) nodes? that (?:does|do) not exist`,
+			t.strangerSendsMeets).
+			Formerly(`a stranger asks node ` + step.Node + ` to meet (\d+) nodes? that (?:is|are) not there`),
+		step.Define(`a stranger opens (\d+) links to node `+step.Node+` and sends nothing`, t.strangerOpensIdleLinks).
+			Formerly(`a stranger opens (\d+) links to node ` + step.Node + ` and says nothing`),
 	}
 }
 
@@ -94,13 +97,10 @@ func (t *topic) strangerSendsOtherVersion(name string) error {
 
 // malformed has frames that a node must not accept.
 var malformed = map[string]func() []byte{
-	"ping that tells of three nodes and ends before": func() []byte {
-		b := sample.StrangerPing()
-		binary.BigEndian.PutUint16(b[14:], 3)
-		return b
-	},
-	"ping that ends in the head of an extension":   func() []byte { return pingWithExtension(0, 0, 0, 24) },
-	"ping that ends in the length of an extension": func() []byte { return pingWithExtension(0, 0, 0) },
+	"ping that counts three gossip entries and has none": pingWithoutGossip,
+	"ping that tells of three nodes and ends before":     pingWithoutGossip, // the released wording
+	"ping that ends in the head of an extension":         func() []byte { return pingWithExtension(0, 0, 0, 24) },
+	"ping that ends in the length of an extension":       func() []byte { return pingWithExtension(0, 0, 0) },
 	"ping that ends in the text of an extension": func() []byte {
 		return pingWithExtension(0, 0, 0, 24, 0, 0, 0, 0, 'h', 'o', 's', 't', '.', 'a', 'b', 'c')
 	},
@@ -144,6 +144,12 @@ var malformed = map[string]func() []byte{
 		binary.BigEndian.PutUint32(b[4:], 0)
 		return b
 	},
+}
+
+func pingWithoutGossip() []byte {
+	b := sample.StrangerPing()
+	binary.BigEndian.PutUint16(b[14:], 3)
+	return b
 }
 
 // pingWithExtension returns a ping that announces one extension, followed by these bytes.

@@ -16,7 +16,8 @@ func (t *topic) puppetVoteActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`puppet `+step.Puppet+` asks node `+step.Node+
 			` for its vote in (the next|the same|an old) epoch( although its primary is up)?`, t.puppetRequestsVote),
-		step.Define(`puppet `+step.Puppet+` asks node `+step.Node+` to hand over`, t.puppetSendsMFStart),
+		step.Define(`puppet `+step.Puppet+` asks node `+step.Node+` for a manual failover`, t.puppetSendsMFStart).
+			Formerly(`puppet ` + step.Puppet + ` asks node ` + step.Node + ` to hand over`),
 		step.Define(`puppet `+step.Puppet+` votes for (nobody|everybody)( in the epoch before)?`, t.puppetVotes),
 		step.Define(`puppet `+step.Puppet+` answers the last request for its vote`, t.puppetVotesLate),
 	}

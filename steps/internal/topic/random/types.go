@@ -12,11 +12,17 @@ import (
 func (t *topic) modelStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`(\d+) random requests for (strings|numbers|lists|sets|sorted sets|streams) on node `+step.Node+
-			` are answered as computed`, t.answersLikeModel),
+			` are answered as the model predicts`, t.answersLikeModel).
+			Formerly(`(\d+) random requests for (strings|numbers|lists|sets|sorted sets|streams) on node ` + step.Node +
+				` are answered as computed`),
 		step.Define(`(\d+) random requests and transactions on node `+step.Node+
-			` are answered or redirected as computed`,
-			t.redirectsLikeModel),
-		step.Define(`(\d+) random frames and orders change node `+step.Node+` as computed`, t.followsBusModel),
+			` are answered or redirected as the model predicts`,
+			t.redirectsLikeModel).
+			Formerly(`(\d+) random requests and transactions on node ` + step.Node +
+				` are answered or redirected as computed`),
+		step.Define(`(\d+) random bus messages and admin commands change node `+step.Node+` as the model predicts`,
+			t.followsBusModel).
+			Formerly(`(\d+) random frames and orders change node ` + step.Node + ` as computed`),
 		step.Define(`HyperLogLogs on node `+step.Node+
 			` count the same, in whatever order elements are added and merged:`,
 			t.countsInAnyOrder),

@@ -16,8 +16,10 @@ import (
 
 func (t *topic) aofActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the append-only file of node `+step.Node+` ends (\d+) bytes earlier`, t.cutAppendOnlyFile),
-		step.Define(`the append-only file of node `+step.Node+` is continued with:`, t.continueAppendOnlyFile),
+		step.Define(`the append-only file of node `+step.Node+` is truncated by (\d+) bytes`, t.cutAppendOnlyFile).
+			Formerly(`the append-only file of node ` + step.Node + ` ends (\d+) bytes earlier`),
+		step.Define(`the append-only file of node `+step.Node+` gets these commands appended:`, t.extendAppendOnlyFile).
+			Formerly(`the append-only file of node ` + step.Node + ` is continued with:`),
 	}
 }
 
@@ -72,8 +74,8 @@ func (t *topic) cutAppendOnlyFile(name string, count int) error {
 	return f.files.WriteFile(f.name, f.content[:len(f.content)-count])
 }
 
-// continueAppendOnlyFile appends commands to the append-only file of a node that is down.
-func (t *topic) continueAppendOnlyFile(name string, table *godog.Table) error {
+// extendAppendOnlyFile appends commands to the append-only file of a node that is down.
+func (t *topic) extendAppendOnlyFile(name string, table *godog.Table) error {
 	f, err := t.readAppendOnlyFile(name)
 	if err != nil {
 		return err

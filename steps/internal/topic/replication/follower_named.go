@@ -20,7 +20,7 @@ import (
 
 func (t *topic) namedFollowerActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`follower (\w+) sends "(.*)" to node `+step.Node, t.followerSends),
+		step.Define(`follower (\w+) sends "(.*)" to node `+step.Node, t.followerSends).Sends("$2"),
 		step.Define(`follower (\w+) continues at the end of the stream of node `+step.Node, t.followerContinues),
 		step.Define(`follower (\w+) leaves`, t.followerLeaves),
 	}

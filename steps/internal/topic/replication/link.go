@@ -162,7 +162,7 @@ func (f *follower) snapshot(ctx context.Context, awaitEnd bool) (s snapshot, err
 		s.file, f.stream = f.stream[:length], f.stream[length:]
 	}
 	if !bytes.HasPrefix(s.file, []byte("REDIS")) && !bytes.HasPrefix(s.file, []byte("VALKEY")) {
-		return s, fmt.Errorf("the snapshot is no RDB file: it begins with %q", s.file[:min(9, len(s.file))])
+		return s, fmt.Errorf("the snapshot is not an RDB file: it begins with %q", s.file[:min(9, len(s.file))])
 	}
 	if awaitEnd {
 		s.ended = cluster.IsReset(f.read(ctx, func() bool { return false }))

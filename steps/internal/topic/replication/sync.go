@@ -12,15 +12,16 @@ import (
 
 func (t *topic) replicaSyncActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`every replica is in sync`, t.awaitReplicasInSync),
+		step.Define(`every replica is in sync`, t.awaitReplicasInSync).OnAnyShape(),
 	}
 }
 
 func (t *topic) replicaSyncStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`every replica is in sync with its primary`, t.replicasAreInSync),
-		step.Define(`each replica holds as many keys as its primary`, t.replicasHoldAsMany),
-		step.Define(`a read-only client of each replica reads every key of its primary`, t.replicasHoldTheSame),
+		step.Define(`each replica holds as many keys as its primary`, t.replicasHoldAsMany).Sends("DBSIZE"),
+		step.Define(`a read-only client of each replica reads every key of its primary`, t.replicasHoldTheSame).
+			Sends("KEYS *"),
 		step.Define(`each replica holds the same data as its primary`, t.replicasHoldTheSameData),
 	}
 }

@@ -11,7 +11,8 @@ import (
 
 func (t *topic) aclStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`by the rules of a user, node `+step.Node+` refuses:`, t.aclRefuses),
+		step.Define(`with these ACL rules, node `+step.Node+` refuses:`, t.aclRefuses).
+			Formerly(`by the rules of a user, node ` + step.Node + ` refuses:`),
 		step.Define(`ACL LOG on node `+step.Node+` has the entries:`, t.aclLogHas),
 	}
 }

@@ -17,9 +17,10 @@ import (
 
 func (t *topic) aclCommandStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`by the rules of users, node `+step.Node+
-			` allows and refuses every command as COMMAND describes it`,
-			t.aclMatchesCommands),
+		step.Define(`the ACL of node `+step.Node+` allows and refuses every command as COMMAND describes it`,
+			t.aclMatchesCommands).
+			Formerly(`by the rules of users, node ` + step.Node +
+				` allows and refuses every command as COMMAND describes it`),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -24,13 +25,19 @@ import (
 
 // A cluster with the tag @needs:tls has a password and accepts only TLS until a step opens a plain port.
 
-// connectsHow matches how a client or a node connects.
-const connectsHow = `(in plain text|without a certificate|with an expired certificate|with a certificate of strangers|with a certificate of the cluster)`
+// connectsHow matches how a client or a node connects, and formerlyHow is its released wording.
+const (
+	connectsHow = `(in plain text|without a certificate|with an expired certificate|` +
+		`with a certificate from an unknown CA|with a certificate of the cluster)`
+	formerlyHow = `(in plain text|without a certificate|with an expired certificate|` +
+		`with a certificate of strangers|with a certificate of the cluster)`
+)
 
 func (t *topic) tlsActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`every node takes clients in plain text as well`, t.openPlainPorts),
-		step.Define(`a client in plain text sends "([^"]*)" to node `+step.Node, t.sendsInPlainText),
+		step.Define(`every node also accepts clients in plain text`, t.openPlainPorts).
+			Formerly(`every node takes clients in plain text as well`),
+		step.Define(`a client in plain text sends "([^"]*)" to node `+step.Node, t.sendsInPlainText).Sends("$1"),
 		step.Define(`every node is given a new certificate`, t.renewsCertificates),
 		step.Define(`every node is given another certificate in the same file`, t.replacesCertificates),
 	}
@@ -38,13 +45,15 @@ func (t *topic) tlsActions() []step.Sentence {
 
 func (t *topic) tlsStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(step.Who+` (serves?|turns? away) a client `+connectsHow,
-			func(subject, verb, how string) error { return t.checkAcceptance(subject, verb, how, t.serves) }),
-		step.Define(step.Who+` (answers?|turns? away) a peer `+connectsHow,
-			func(subject, verb, how string) error { return t.checkAcceptance(subject, verb, how, t.answersPeer) }),
+		step.Define(step.Who+` (accepts?|rejects?) a client `+connectsHow,
+			func(subject, verb, how string) error { return t.checkAcceptance(subject, verb, how, t.serves) }).
+			Formerly(step.Who + ` (serves?|turns? away) a client ` + formerlyHow),
+		step.Define(step.Who+` (accepts?|rejects?) a peer `+connectsHow,
+			func(subject, verb, how string) error { return t.checkAcceptance(subject, verb, how, t.answersPeer) }).
+			Formerly(step.Who + ` (answers?|turns? away) a peer ` + formerlyHow),
 		step.Define(`(CLUSTER SLOTS|CLUSTER NODES) on `+step.Who+
 			` gives clients by TLS the TLS port of every node, and those in plain text the other`,
-			t.reportsMatchingPorts),
+			t.reportsMatchingPorts).Sends("$1"),
 		step.Define(`every node shows its new certificate`, t.showsNewCertificate),
 	}
 }
@@ -178,17 +187,17 @@ func (t *topic) checkAcceptance(
 	if err != nil {
 		return err
 	}
-	taken := verb[0] != 't'
+	accepts := !strings.HasPrefix(verb, "reject") && !strings.HasPrefix(verb, "turn")
 	return t.Each(subject, func(m *cluster.Member) error {
 		is, what := reached(m, shown)
 		if t.Ctx.Err() != nil {
 			return verdict.ErrInterrupted
 		}
-		want := "turned away"
-		if taken {
-			want = "taken"
+		want := "rejected"
+		if accepts {
+			want = "accepted"
 		}
-		return t.Check(m.Name, is == taken, what, "somebody "+how+" is "+want)
+		return t.Check(m.Name, is == accepts, what, "a connection "+how+" is "+want)
 	})
 }
 
@@ -202,7 +211,7 @@ func tlsConfigFor(kit *secure.Kit, how string) (*tls.Config, error) {
 		return kit.Dials(), nil
 	case "with an expired certificate":
 		quality = secure.Expired
-	case "with a certificate of strangers":
+	case "with a certificate from an unknown CA", "with a certificate of strangers":
 		quality = secure.Foreign
 	}
 	issued, err := kit.Issue("guest", quality)

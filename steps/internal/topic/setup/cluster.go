@@ -10,10 +10,10 @@ import (
 
 func (t *topic) setupActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(strings.Trim(catalogue.ClusterSentence.String(), "^$"), t.givenCluster),
+		step.Define(strings.Trim(catalogue.ClusterSentence.String(), "^$"), t.givenCluster).OnAnyShapeIf(4, ""),
 		step.Define(strings.Trim(catalogue.StrangersSentence.String(), "^$"), t.givenUnconnectedNodes),
 		step.Define(strings.Trim(catalogue.AloneSentence.String(), "^$"),
-			func() error { return t.TakeCluster(catalogue.Shape{Primaries: 1, Alone: true}) }),
+			func() error { return t.TakeCluster(catalogue.Shape{Primaries: 1, Alone: true}) }).OnAnyShape(),
 	}
 }
 

@@ -31,7 +31,8 @@ func (t *topic) exporterActions() []step.Sentence {
 
 func (t *topic) exporterStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the exporter complains of nothing`, t.exporterLogIsClean),
+		step.Define(`the exporter logs no warning or error`, t.exporterLogIsClean).
+			Formerly(`the exporter complains of nothing`),
 		step.Define(`the exporter found:`, t.exporterFound),
 	}
 }

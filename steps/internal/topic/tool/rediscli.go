@@ -27,7 +27,8 @@ import (
 func (t *topic) redisCLIActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`redis-cli runs "([^"]*)"`, t.runsRedisCLI),
-		step.Define(`a server S that is no cluster node holds (\d+) keys`, t.startStandalone),
+		step.Define(`a server S without cluster mode holds (\d+) keys`, t.startStandalone).
+			Formerly(`a server S that is no cluster node holds (\d+) keys`),
 	}
 }
 
@@ -39,7 +40,8 @@ func (t *topic) redisCLIStatements() []step.Sentence {
 		step.Define(`redis-cli does not say "([^"]*)"`,
 			func(text string) error { return t.redisCLIPrinted(text, false) }),
 		step.Define(`redis-cli --cluster check of `+step.Who+` finds nothing wrong`, t.clusterCheckIsClean),
-		step.Define(`redis-cli --cluster check finds fault with the cluster`, t.clusterCheckFails),
+		step.Define(`redis-cli --cluster check finds a problem`, t.clusterCheckFails).
+			Formerly(`redis-cli --cluster check finds fault with the cluster`),
 		step.Define(`the backup holds the slots of every primary and each of the keys`, t.backupIsComplete),
 		step.Define(`server S still holds all of its keys`, t.standaloneHasAllKeys),
 		step.Define(`server S is empty`, t.standaloneIsEmpty),

@@ -18,11 +18,20 @@ func (t *topic) nodeFieldStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`(CLUSTER NODES|CLUSTER REPLICAS|CLUSTER SLOTS|CLUSTER SHARDS|nodes\.conf) (?:on|of) `+step.Who+
 			` gives node `+
-			step.Node+` the ([a-z-]+) (.+)`, t.givesField),
+			step.Node+` the ([a-z-]+) (.+)`, t.givesField).
+			SendsBy(reportRequest).OnAnyShapeIf(1, "CLUSTER SLOTS", "CLUSTER SHARDS"),
 		step.Define(`(CLUSTER NODES|CLUSTER SLOTS|CLUSTER SHARDS|nodes\.conf) (?:on|of) `+step.Who+` gives node `+
 			step.Node+
-			` no ([a-z-]+)`, t.givesNoField),
+			` no ([a-z-]+)`, t.givesNoField).SendsBy(reportRequest),
 	}
+}
+
+// reportRequest returns the request for the report that a step names. The others need no command, or the id of a node.
+func reportRequest(u step.Use) []step.Request {
+	if where := u.Captures[1]; where != "nodes.conf" && where != "CLUSTER REPLICAS" {
+		return []step.Request{{Text: where}}
+	}
+	return nil
 }
 
 // reportedBy maps a command to a function that returns its fields about a node, or nil if the node is missing.

@@ -11,19 +11,23 @@ import (
 
 func (t *topic) identityStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`CLUSTER MYID on every node gives 40 lower-case hexadecimal digits`, t.idsHaveTheForm),
-		step.Define(`no two nodes have the same id`, t.idsDiffer),
-		step.Define(step.Who+` marks its own id with "myself" in CLUSTER NODES`, t.marksMyself),
+		step.Define(`CLUSTER MYID on every node gives 40 lower-case hexadecimal digits`, t.idsHaveTheForm).
+			Sends("CLUSTER MYID").OnAnyShape(),
+		step.Define(`no two nodes have the same id`, t.idsDiffer).OnAnyShape(),
+		step.Define(step.Who+` marks its own id with "myself" in CLUSTER NODES`, t.marksMyself).
+			Sends("CLUSTER NODES").OnAnyShapeIf(1, "every node"),
 		step.Define(step.Who+` has the id it had before`, t.keptID),
 		step.Define(`node `+step.Node+` has another id than before`, t.changedID),
-		step.Define(`nodes `+step.Nodes+` (are|are not) of one shard`, t.areOfOneShard),
-		step.Define(`node `+step.Node+` is of the same shard as before`, t.isOfSameShard),
+		step.Define(`nodes `+step.Nodes+` (are|are not) in the same shard`, t.areInOneShard).
+			Formerly(`nodes ` + step.Nodes + ` (are|are not) of one shard`),
+		step.Define(`node `+step.Node+` is in the same shard as before`, t.isInSameShard).
+			Formerly(`node ` + step.Node + ` is of the same shard as before`),
 	}
 }
 
 func (t *topic) epochStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`no two primaries have the same config epoch on any node`, t.epochsDiffer),
+		step.Define(`no two primaries have the same config epoch on any node`, t.epochsDiffer).OnAnyShape(),
 		step.Define(`no two primaries that own slots have the same config epoch`, t.epochsDiffer),
 		step.Define(`node `+step.Node+` has the greatest config epoch`, t.hasGreatestEpoch),
 	}
@@ -111,7 +115,7 @@ func (t *topic) hasGreatestEpoch(name string) error {
 	})
 }
 
-func (t *topic) areOfOneShard(names, are string) error {
+func (t *topic) areInOneShard(names, are string) error {
 	first := ""
 	return t.Each("nodes "+names, func(m *cluster.Member) error {
 		id, err := m.AskText(t.Ctx, "CLUSTER", "MYSHARDID")
@@ -128,8 +132,8 @@ func (t *topic) areOfOneShard(names, are string) error {
 	})
 }
 
-// isOfSameShard compares a node's shard id with the one that it had when a step last asked for it.
-func (t *topic) isOfSameShard(name string) error {
+// isInSameShard compares a node's shard id with the one that it had when a step last asked for it.
+func (t *topic) isInSameShard(name string) error {
 	m, err := t.Node(name)
 	if err != nil {
 		return err

@@ -16,14 +16,16 @@ import (
 func (t *topic) nodeLineStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`CLUSTER NODES on `+step.Who+` writes the (address|flags) of node `+step.Node+` as "([^"]*)"`,
-			t.nodeLineFieldIs),
+			t.nodeLineFieldIs).Sends("CLUSTER NODES"),
 		step.Define(step.Who+` suspects no node before its ping is a node timeout old`, t.suspectsNoSooner),
 		step.Define(
 			`every line of CLUSTER NODES has the form id, address, flags, primary, ping, pong, epoch, link, slots`,
-			t.linesHaveTheForm),
-		step.Define(`CLUSTER NODES on `+step.Who+` dates the last pong of node `+step.Node+
-			` at most (\d+) node timeouts? back`,
-			t.datesPong),
+			t.linesHaveTheForm).Sends("CLUSTER NODES").OnAnyShape(),
+		step.Define(`CLUSTER NODES on `+step.Who+` shows a pong of node `+step.Node+
+			` that is at most (\d+) node timeouts? old`,
+			t.pongIsRecent).Sends("CLUSTER NODES").
+			Formerly(`CLUSTER NODES on ` + step.Who + ` dates the last pong of node ` + step.Node +
+				` at most (\d+) node timeouts? back`),
 		step.Define(step.Who+` flags? node `+step.Node+` as "([a-z]+)"`,
 			func(subject, name, flag string) error { return t.isFlagged(subject, name, flag, true) }),
 		step.Define(step.Who+` do(?:es)? not flag node `+step.Node+` as "([a-z]+)"`,
@@ -91,8 +93,8 @@ func (t *topic) linesHaveTheForm() error {
 	})
 }
 
-// datesPong compares the time of the last pong with the node's own clock.
-func (t *topic) datesPong(subject, name string, timeouts int) error {
+// pongIsRecent compares the time of the last pong with the node's own clock.
+func (t *topic) pongIsRecent(subject, name string, timeouts int) error {
 	return t.EachView(subject, func(v *cluster.View) error {
 		reply, err := t.Ask(v.Of, "TIME")
 		if err != nil {

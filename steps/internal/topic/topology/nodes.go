@@ -14,20 +14,23 @@ import (
 func (t *topic) topologyStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(step.Who+` reports? cluster_state "(\w+)"`, t.reportState),
-		step.Define(step.Who+` lists? nodes? `+step.Nodes+` as connected(?: and none as failed)?`, t.listAsConnected),
-		step.Define(step.Who+` marks? nodes? `+step.Nodes+` as "(fail\??)"`, t.markAs),
+		step.Define(step.Who+` lists? nodes? `+step.Nodes+` as connected(?: and none as failed)?`, t.listAsConnected).
+			Sends("CLUSTER NODES").OnAnyShapeIf(1, "every node"),
+		step.Define(step.Who+` marks? nodes? `+step.Nodes+` as "(fail\??)"`, t.markAs).Sends("CLUSTER NODES"),
 		step.Define(step.Who+` (?:do|does) not suspect (?:node|puppet) `+step.Node, t.doNotSuspect),
-		step.Define(step.Who+` knows? only itself`, t.knowsOnlyItself),
-		step.Define(step.Who+` lists? only nodes `+step.Nodes, t.listOnly),
+		step.Define(step.Who+` knows? only itself`, t.knowsOnlyItself).Sends("CLUSTER NODES"),
+		step.Define(step.Who+` lists? only nodes `+step.Nodes, t.listOnly).Sends("CLUSTER NODES"),
 		step.Define(step.Who+` (?:do|does) not list node `+step.Node, t.doNotList),
-		step.Define(step.Who+` names? `+step.Node+` as the owner of slot (\d+)`, t.nameOwner),
-		step.Define(step.Who+` assigns? slots (.+)`, t.assignSlots),
+		step.Define(step.Who+` names? `+step.Node+` as the owner of slot (\d+)`, t.nameOwner).Sends("CLUSTER NODES"),
+		step.Define(step.Who+` assigns? slots (.+)`, t.assignSlots).Sends("CLUSTER NODES"),
 		step.Define(step.Who+` counts? (\d+) slots of (.+)`, t.countSlots),
-		step.Define(`every node gives the same ids, addresses, roles and slots in CLUSTER NODES`, t.allAgree),
+		step.Define(`every node gives the same ids, addresses, roles and slots in CLUSTER NODES`, t.allAgree).
+			OnAnyShape(),
 		step.Define(`every running node describes the others as they describe themselves`, t.describeEachOther),
 		step.Define(`CLUSTER NODES on node `+step.Node+` shows slot (\d+) (migrating to|importing from) `+step.Node,
-			t.showsOpenSlot),
-		step.Define(`CLUSTER NODES on node `+step.Node+` shows no open slot`, t.showsNoOpenSlot),
+			t.showsOpenSlot).Sends("CLUSTER NODES"),
+		step.Define(`CLUSTER NODES on node `+step.Node+` shows no open slot`, t.showsNoOpenSlot).
+			Sends("CLUSTER NODES"),
 		step.Define(`no primary has an open slot`, t.noPrimaryHasOpenSlot),
 		step.Define(`no node has an open slot`, func() error { return t.EachView("every running node", t.noOpenSlot) }),
 	}

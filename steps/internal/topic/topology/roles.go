@@ -12,8 +12,10 @@ import (
 
 func (t *topic) roleStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(step.Who+` lists? `+step.Node+` as a replica of `+step.Node, t.listAsReplica),
-		step.Define(step.Who+` lists? `+step.Node+` as a primary`, t.listAsPrimary),
+		step.Define(step.Who+` lists? `+step.Node+` as a replica of `+step.Node, t.listAsReplica).
+			Sends("CLUSTER NODES").OnAnyShapeIf(1, "every node"),
+		step.Define(step.Who+` lists? `+step.Node+` as a primary`, t.listAsPrimary).
+			Sends("CLUSTER NODES").OnAnyShapeIf(1, "every node"),
 		step.Define(`nodes? `+step.Nodes+` (?:are|is|stays?) (?:a replica|replicas)`, t.areReplicas),
 		step.Define(`exactly one of `+step.Nodes+` is a primary on `+step.Who, t.exactlyOneIsPrimary),
 		step.Define(`the one of `+step.Nodes+` with the least id is a replica of `+step.Node, t.leastIDIsReplica),

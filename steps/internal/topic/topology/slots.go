@@ -17,12 +17,14 @@ const pairs = `((?:[A-Z]\d? (?:after|with) [A-Z]\d?(?:, )?)+)`
 func (t *topic) clusterSlotsStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`CLUSTER SLOTS on every node names each slot once, with the owner that CLUSTER NODES names`,
-			t.slotsAgreeWithNodes),
-		step.Define(`CLUSTER SLOTS on every node names replica `+pairs, t.slotsNameReplicas),
+			t.slotsAgreeWithNodes).Sends("CLUSTER SLOTS").OnAnyShape(),
+		step.Define(`CLUSTER SLOTS on every node names replica `+pairs, t.slotsNameReplicas).Sends("CLUSTER SLOTS"),
 		step.Define(`CLUSTER SLOTS on node `+step.Node+` names `+step.Node+` (first|alone) for slot (\d+)`,
-			t.slotsNameOwner),
-		step.Define(`CLUSTER SLOTS on node `+step.Node+` has the ranges ([\d, -]+)`, t.slotsHaveRanges),
-		step.Define(`CLUSTER SHARDS on every node groups `+pairs+` and their slots`, t.shardsGroup),
+			t.slotsNameOwner).Sends("CLUSTER SLOTS"),
+		step.Define(`CLUSTER SLOTS on node `+step.Node+` has the ranges ([\d, -]+)`, t.slotsHaveRanges).
+			Sends("CLUSTER SLOTS"),
+		step.Define(`CLUSTER SHARDS on every node groups `+pairs+` and their slots`, t.shardsGroup).
+			Sends("CLUSTER SHARDS"),
 		step.Define(`the slots in CLUSTER SHARDS on `+step.Who+` add up to (\d+)`, t.shardsHaveSlots),
 	}
 }

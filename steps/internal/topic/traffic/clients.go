@@ -21,19 +21,25 @@ func (t *topic) backgroundClientActions() []step.Sentence {
 			t.startPipelines),
 		step.Define(`(\d+) clients write to and read from those slots, and try again while one is not served`,
 			func(count int) error { return t.startClients(count, workload.RetryUnserved) }),
-		step.Define(`(\d+) clients write to and read from (\d+) keys whatever happens`, t.startPersistentClients),
+		step.Define(`(\d+) clients write to and read from (\d+) keys, and retry after any error`,
+			t.startPersistentClients).
+			Formerly(`(\d+) clients write to and read from (\d+) keys whatever happens`),
 		step.Define(`the clients stop`, t.stopClients),
 	}
 }
 
 func (t *topic) backgroundClientStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`every write that was acknowledged is there, once`, t.acknowledgedWritesAreThere),
+		step.Define(`every acknowledged write is stored exactly once`, t.acknowledgedWritesAreThere).
+			Formerly(`every write that was acknowledged is there, once`),
 		step.Define(`no acknowledged write is lost`, t.noWriteIsLost),
 		step.Define(`no client read an older value than one it had seen acknowledged`, t.noStaleReads),
-		step.Define(`every key is written anew`, t.everyKeyIsWritten),
+		step.Define(`every key is written again`, t.everyKeyIsWritten).
+			Formerly(`every key is written anew`),
 		step.Define(`the clients saw ASK or MOVED`, t.clientsWereRedirected),
-		step.Define(`the keys of slots (\d+)-(\d+) lie on node `+step.Node+` and nowhere else`, t.keysOfSlotsAreOn),
+		step.Define(`the keys of slots (\d+)-(\d+) are stored on node `+step.Node+` and nowhere else`,
+			t.keysOfSlotsAreOn).
+			Formerly(`the keys of slots (\d+)-(\d+) lie on node ` + step.Node + ` and nowhere else`),
 	}
 }
 

@@ -1,0 +1,263 @@
+# Bugs in cluster mode that releases of Redis and Valkey had, as far as they are visible from outside: what a server with the bug does, the first
+# release without it (`fixed`), the change that fixed it, and the scenarios that notice it. `defect` names the deliberate error of the reference that
+# does the same, and `none` says why no scenario notices the bug. docs/mended.md is generated from this file.
+
+- about: Failover and elections
+  faults:
+    - {fixed: Redis 3.0.0, change: "211dcbe33", fault: "keeps listing a replica under its previous primary", noticed: [setup/replicate/5], defect: replicates-once}
+    - {fixed: Redis 3.0.0, change: "ae2763f56", fault: "votes for a replica whose claim is older than what the voter knows about the slots", noticed: [bus/votes/9], defect: vote-for-outdated}
+    - {fixed: Redis 3.0.0, change: "04fe000bf", fault: "performs a manual failover only if the primary has failed", noticed: [failure/manual/1, failure/manual/8], defect: handover-needs-failure}
+    - {fixed: Redis 3.0.0, change: "f7d6ad436", fault: "considers its data too old although the link to its primary is up, and never takes over", noticed: [failure/failover/5], defect: linked-data-too-old}
+    - {fixed: Redis 3.0.0, change: "832a29800", fault: "miscalculates the age of its data, which is never too old to take over", noticed: [failure/validity/1], defect: data-age-ignored}
+    - {fixed: Redis 3.0.0, change: "8287945ff", fault: "keeps its open slots when it becomes a replica", noticed: [migration/closed/1], defect: open-slots-outlive-role}
+    - {fixed: Redis 3.0.0, change: "ac3850cab", fault: "refuses to let a replica follow another primary", noticed: [setup/replicate/5], defect: replicates-once}
+    - {fixed: Redis 3.0.0, change: "0d9bcb1c1", fault: "moves a spare replica to a primary that never had one", noticed: [failure/orphans/4], defect: spares-go-to-anybody}
+    - {fixed: Redis 3.0.0, change: "5b2082ead", fault: "moves a spare replica to a primary without slots", noticed: [failure/orphans/4], defect: spares-go-to-empty}
+    - {fixed: Redis 3.0.0, change: "89af46312", fault: "keeps its keys when it is reset as a replica", noticed: [setup/reset/4, setup/reset/5], defect: reset-keeps-data}
+    - {fixed: Redis 3.0.0, change: "fda4cba91", fault: "keeps replicating from the previous address of its primary", noticed: [endpoints/port/4], defect: replica-keeps-old-port}
+    - {fixed: Redis 3.0.6, change: "e0f22df99", fault: "does not move a spare replica to a primary that has lost its own", noticed: [failure/orphans/2], defect: replicas-stay}
+    - {fixed: Redis 3.0.7, change: "a844322dd", fault: "keeps replicating a node that it was told to forget", noticed: [setup/forget/1, setup/forget/3], defect: forget-takes-primary}
+    - {fixed: Redis 3.2.0, change: "Replication: disconnect blocked clients when switching to slave role", fault: "leaves clients blocked on keys when it becomes a replica", noticed: [migration/blocked/4], defect: waiters-outlive-role}
+    - {fixed: Redis 3.2.0, change: "4fdde78c7", fault: "never moves a spare replica to a primary that was added later", noticed: [failure/orphans/5], defect: new-primaries-get-none}
+    - {fixed: Redis 3.2.12, change: "ee48ed195", fault: "sends a vote before it is on disk, and may vote again in the same epoch after a crash", noticed: [bus/votes/10, failure/disk/3], defect: vote-not-saved}
+    - {fixed: Redis 4.0.9, change: "0e884ac49", fault: "has no option that keeps a replica from taking over", noticed: [failure/votes/3, failure/settings/3], defect: no-failover-ignored}
+    - {fixed: Redis 4.0.11, change: "2e167f7d0", fault: "considers its data too old as soon as the link to its primary is down, and never takes over", noticed: [failure/failover/1, failure/failover/10], defect: unlinked-data-too-old}
+    - {fixed: Redis 5.0.4, change: "optimize cluster failover", fault: "takes over at the next timer event, not with the last vote", none: "it costs a tenth of a second"}
+    - {fixed: Redis 6.2.6, change: "#9448", fault: "keeps deleting expired keys during a manual failover, so the replica never reaches its offset", noticed: [failure/behind/2], defect: expires-while-handing-over}
+    - {fixed: Redis 7.0.0, change: "#10364", fault: "lets scripts publish and write while writes are paused", noticed: [failure/behind/2], defect: scripts-write-while-handing-over}
+    - {fixed: Redis 7.0.3, change: "#10798", fault: "takes the config epoch in a replica's line of nodes.conf for the replica's own", noticed: [setup/restart/12], defect: restart-takes-epoch}
+    - {fixed: Redis 7.0.5, change: "#11263", fault: "crashes at the next claim when it is a replica of its own replica", noticed: [bus/joining/11], defect: replica-loop-crashes}
+    - {fixed: Redis 7.2.5, change: "#12824", fault: "never marks a replica as failed if it is the only primary", noticed: [failure/detection/12], defect: only-replica-never-fails}
+    - {fixed: Redis 7.4.0, change: "#13055", fault: "accepts a frame from before a failover that arrives after it, and removes the slots from the new primary", none: "Redis 7.0 and 7.2 have this bug too; partition/frames/13 shows that they recover"}
+    - {fixed: Valkey 8.0.0, change: "#634", fault: "lets primaries without slots declare a node failed", noticed: [failure/detection/7], defect: slotless-declare-failure}
+    - {fixed: Valkey 8.0.0, change: "#885", fault: "lets the replica with the greatest offset take over although the offset belongs to an older replication history", none: "needs two replication histories in one election"}
+    - {fixed: Valkey 8.0.5, change: "#1274", fault: "continues an election that has begun instead of the requested manual failover", noticed: [partition/frames/18], defect: second-handover-ignored}
+    - {fixed: Valkey 8.1.0, change: "#1305", fault: "refuses to vote in a manual failover if it recently voted for a replica of the same primary", none: "Redis still does, see bus/votes/5"}
+    - {fixed: Valkey 7.2.10, change: "#2178", fault: "always refuses to vote for a replica that knows an outdated epoch of its slots", none: "Redis still does, see bus/votes/9"}
+    - {fixed: Valkey 8.1.4, change: "#2226", fault: "uses the rank of its last election in a manual failover, and starts late", none: "it costs half a second"}
+    - {fixed: Valkey 9.0.0, change: "#2301", fault: "leaves the slots with a replaced primary if that reports the failover first", noticed: [partition/frames/22], defect: replaced-keeps-slots}
+    - {fixed: Valkey 9.0.0, change: "#2329", fault: "disconnects blocked clients when it is replaced, instead of redirecting them", none: "migration/blocked/4 accepts both"}
+    - {fixed: Valkey 9.0.0, change: "#2734", fault: "sends two replies to a blocked client when it is replaced", noticed: [migration/blocked/1], defect: blocked-redirected-twice}
+    - {fixed: Redis 3.0.0, change: "005f564eb", fault: "refuses a forced failover if its data is too old for an election", noticed: [failure/manual/13], defect: old-data-stop-force}
+    - {fixed: Redis 3.0.0, change: "0f1f25784", fault: "does not retry an election that it has not won", noticed: [partition/frames/7], defect: election-never-retried}
+    - {fixed: Redis 5.0.5, change: "126eb82c1", fault: "keeps pinging its replicas during a manual failover, so the replica never reaches its offset", noticed: [failure/behind/2], defect: pings-while-handing-over}
+    - {fixed: Redis 6.2.2, change: "#8651", fault: "never completes a manual failover if nothing was ever written to the primary", noticed: [failure/emptied/3], defect: handover-needs-writes}
+    - {fixed: Redis 7.0.0, change: "#9676", fault: "keeps writes paused until the timeout of a manual failover, although that has finished", noticed: [failure/writes/4], defect: pause-stays}
+    - {fixed: Redis 7.0.0, change: "#10489", fault: "stays a primary after it has given its last slot away by SETSLOT", noticed: [migration/setslot/8], defect: giver-stays-primary}
+    - {fixed: Valkey 8.0.0, change: "#651", fault: "hangs when two nodes are replicas of each other", noticed: [bus/joining/11], defect: replica-loop-hangs}
+    - {fixed: Valkey 8.0.0, change: "#885", fault: "stays a replica of its old primary, now a replica itself, if that one reports the failover first", noticed: [partition/frames/21], defect: stays-with-replaced}
+
+- about: Failure detection and gossip
+  faults:
+    - {fixed: Redis 3.0.0, change: "a2c938c83", fault: "serves clients as soon as it reaches the majority again, without waiting", noticed: [failure/rejoin/1], defect: rejoins-at-once}
+    - {fixed: Redis 3.0.0, change: "a687cbc19", fault: "stays down after the majority has returned, until something else happens", noticed: [failure/rejoin/1], defect: stays-down}
+    - {fixed: Redis 3.0.0, change: "88c230753", fault: "keeps serving after losing the majority if it had regained it shortly before", noticed: [partition/split/1, failure/minority/1], defect: minority-serves}
+    - {fixed: Redis 3.0.0, change: "36e34a656", fault: "does not notice that it is in a minority if cluster-require-full-coverage is no", noticed: [failure/minority/2], defect: majority-of-the-living}
+    - {fixed: Redis 3.0.0, change: "32563b4a5", fault: "keeps a primary without slots marked as failed although it answers again", noticed: [failure/forgiven/2], defect: replicas-forgiven-late}
+    - {fixed: Redis 3.0.0, change: "237449679", fault: "never suspects a node to which it cannot connect", noticed: [failure/detection/1, failure/detection/2], defect: refusing-not-suspected}
+    - {fixed: Redis 3.0.0, change: "5f6950caa", fault: "accepts gossip from unknown nodes", noticed: [bus/joining/4], defect: strangers-gossip}
+    - {fixed: Redis 3.0.0, change: "22d17bc14", fault: "does not reconnect to a node whose address it had lost", noticed: [bus/joining/8], defect: moved-stays-lost}
+    - {fixed: Redis 3.0.0, change: "cf76af6b9", fault: "does not know its own address if it has sent MEET, not received it", noticed: [setup/meet/8], defect: own-ip-only-by-meet}
+    - {fixed: Redis 3.0.0, change: "0c373207f", fault: "lets CLUSTER FORGET remove the node itself", noticed: [setup/forget/2], defect: forgets-itself}
+    - {fixed: Redis 3.0.0, change: "3d455393a", fault: "lets CLUSTER FORGET remove its own primary", noticed: [setup/forget/3], defect: forget-takes-primary}
+    - {fixed: Redis 3.0.0, change: "4e1861155", fault: "adds a node again right after CLUSTER FORGET", noticed: [setup/forget/1, bus/joining/5], defect: forget-not-remembered}
+    - {fixed: Redis 3.0.0, change: "ccf268fa1", fault: "does not remember which nodes it was told to forget", noticed: [bus/joining/5], defect: forget-not-remembered}
+    - {fixed: Redis 3.0.0, change: "59ad6ac5f", fault: "crashes after it has forgotten the primary of a replica", noticed: [setup/forget/6], defect: forgotten-primary-crashes}
+    - {fixed: Redis 3.0.0, change: "db6d628c3", fault: "keeps listing a forgotten replica under its primary", noticed: [setup/forget/8], defect: forgotten-replica-listed}
+    - {fixed: Redis 3.0.0, change: "71d0e7e0e", fault: "does not name the invalid address in the error of CLUSTER MEET", noticed: [setup/meet/3], defect: meet-error-without-address}
+    - {fixed: Redis 3.2.0, change: "2b0387ca5", fault: "reads the port in the wrong byte order when gossip has a new address for a failed node", noticed: [bus/mended/1], defect: gossip-port-swapped}
+    - {fixed: Redis 3.2.0, change: "d32f39f30", fault: "keeps connecting to the previous address of a node", noticed: [endpoints/port/1, endpoints/port/4], defect: replica-keeps-old-port}
+    - {fixed: Redis 3.2.0, change: "592419b4c", fault: "ignores the new address of a failed node that others report", noticed: [bus/joining/8], defect: new-address-ignored}
+    - {fixed: Redis 4.0.0, change: "ef1b345a5", fault: "sends the times in gossip in milliseconds instead of seconds", none: "puppets do not show the times in gossip, and other nodes only ping more often"}
+    - {fixed: Redis 4.0.0, change: "Cluster: always add PFAIL nodes at end of gossip section", fault: "mentions suspected nodes in gossip only at random, so it takes long to agree on a failure", noticed: [bus/failing/7], defect: suspects-by-chance}
+    - {fixed: Redis 4.0.0, change: "Cluster: discard pong times in the future", fault: "accepts a pong time in the future from gossip, and does not ping the node until then", noticed: [bus/failing/15], defect: future-pongs-believed}
+    - {fixed: Redis 5.0.10, change: "eaff6b072", fault: "introduces itself to any node that answers at an address from gossip, and so joins two clusters", noticed: [bus/joining/7], defect: gossip-introduces}
+    - {fixed: Redis 5.0.10, change: "Cluster: introduce data_received field", fault: "suspects a node that is busy sending, because its pong is queued behind other data", noticed: [partition/frames/1], defect: pongs-alone-count}
+    - {fixed: Redis 6.0.6, change: "#7235", fault: "shows a replica with an old config epoch instead of its primary's", noticed: [setup/nodes/4], defect: replica-epoch-own}
+    - {fixed: Redis 7.0.0, change: "#8856", fault: "delivers messages that an unknown node publishes on the bus", noticed: [pubsub/stranger/1], defect: strangers-publish}
+    - {fixed: Redis 7.0.5, change: "#10696", fault: "loses the address of a node whose connection closes at the wrong moment", none: "a race of microseconds"}
+    - {fixed: Redis 7.2.3, change: "#12702", fault: "crashes when it is told to forget a node that it has forgotten before and met again", noticed: [setup/mended/2], defect: forgotten-twice-crashes}
+    - {fixed: Redis 7.2.3, change: "#12702", fault: "still blocks forgotten nodes after a reset", noticed: [setup/reset/6], defect: reset-keeps-forgotten}
+    - {fixed: Redis 7.4.0, change: "#12921", fault: "adds nodes with invalid ids, and tells others about them", none: "puppets have valid ids"}
+    - {fixed: Redis 7.4.0, change: "#13046", fault: "sends a node gossip about itself", none: "it only costs bytes"}
+    - {fixed: Valkey 7.2.6, change: "#634", fault: "counts failure reports of primaries without slots", noticed: [failure/detection/7], defect: slotless-accuse}
+    - {fixed: Valkey 7.2.7, change: "#965", fault: "learns a new address of its primary from gossip, but does not replicate from there", noticed: [endpoints/port/4], defect: replica-keeps-old-port}
+    - {fixed: Valkey 7.2.6, change: "#461", fault: "does not repeat a MEET if the link breaks before it has arrived", none: "a race; partition/frames/15 loses the MEET permanently"}
+    - {fixed: Valkey 8.1.0, change: "#1061", fault: "keeps accepting writes when it suspects the majority, until something else happens", noticed: [partition/split/1, partition/split/4, failure/minority/2], defect: minority-serves}
+    - {fixed: Valkey 8.1.0, change: "#1307", fault: "never learns of a node that knows it", none: "a handshake has to time out on one side only; Redis still does"}
+    - {fixed: Valkey 9.0.0, change: "#2512", fault: "takes the time of the last pong from gossip for a node that it considers failed", none: "Redis still does"}
+    - {fixed: Valkey 7.2.12, change: "CVE-2026-21863", fault: "reads beyond the end of a frame with wrong lengths", noticed: [bus/frames/4], defect: bad-ping-crashes}
+
+- about: Slots and claims
+  faults:
+    - {fixed: Redis 3.0.0, change: "a3755ae9e", fault: "loses a slot that it is importing to a claim", noticed: [bus/claims/16], defect: claims-take-importing}
+    - {fixed: Redis 3.0.0, change: "3cf6f1f54", fault: "does not take a new config epoch if another primary has the same", noticed: [bus/claims/13], defect: collision-ignored}
+    - {fixed: Redis 3.0.0, change: "32d0a79f7", fault: "takes the epoch of an election that it has won, although it has a greater config epoch", noticed: [bus/mended/2], defect: winner-lowers-epoch}
+    - {fixed: Redis 3.0.0, change: "a2c2ef7de", fault: "keeps a current epoch below the config epoch that it was given", noticed: [setup/epoch/2], defect: epoch-set-alone}
+    - {fixed: Redis 3.0.0, change: "44f7afe28", fault: "does not take a new epoch when it has imported a slot", noticed: [migration/setslot/3], defect: import-without-epoch}
+    - {fixed: Redis 3.0.0, change: "8dea2029a", fault: "takes a new epoch for every imported slot, although it already has the greatest", noticed: [migration/setslot/7], defect: import-always-bumps}
+    - {fixed: Redis 3.0.0, change: "218358bbb", fault: "shows a slot as migrating after it has given it away", noticed: [migration/setslot/4], defect: migrating-stays-open}
+    - {fixed: Redis 3.0.0, change: "25ddefdea", fault: "accepts slot 16384", noticed: [setup/addslots/2, migration/setslot/1], defect: slot-16384-taken}
+    - {fixed: Redis 3.0.0, change: "a69178fdd", fault: "shows a range that ends at slot 16382 as ending at 16383 in CLUSTER NODES", noticed: [setup/mended/1], defect: nodes-add-last-slot}
+    - {fixed: Redis 3.0.0, change: "a6fe4ca32", fault: "omits the slots of failed primaries from CLUSTER SLOTS", noticed: [failure/detection/1], defect: slots-without-failed}
+    - {fixed: Redis 3.0.0, change: "75c57d53e", fault: "lists failed replicas in CLUSTER SLOTS", noticed: [setup/slots/3], defect: slots-list-failed}
+    - {fixed: Redis 3.0.7, change: "2e1c7e864", fault: "replies to CLUSTER BUMPEPOCH, but does not take a new epoch", noticed: [setup/epoch/4, setup/restart/4], defect: bumpepoch-only-replies}
+    - {fixed: Redis 3.0.7, change: "8ab8ffc2e", fault: "accepts SETSLOT on a replica", noticed: [migration/setslot/1], defect: replica-takes-setslot}
+    - {fixed: Redis 3.2.10, change: "8d0882139", fault: "miscounts the slots that it removes from a node", none: "the count was only logged"}
+    - {fixed: Redis 6.2.0, change: "#7571", fault: "announces an imported slot only with its next ping", noticed: [partition/frames/20], defect: import-kept-silent}
+    - {fixed: Redis 7.0.0, change: "#9672", fault: "counts the keys of another slot in CLUSTER COUNTKEYSINSLOT", noticed: [distribution/keys/3, basics/count/1], defect: countkeysinslot-counts-all}
+    - {fixed: Redis 7.0.13, change: "#12344", fault: "leaves a slot with an owner that no longer claims it, and returns it to that owner in the next failover", noticed: [bus/claims/5, bus/claims/6], defect: quiet-owner-loses-slots}
+    - {fixed: Redis 7.2.0, change: "#11084", fault: "deletes the keys of a lost slot, but not on its replicas", noticed: [bus/dirty/2], defect: lost-keys-stay-on-replicas}
+    - {fixed: Redis 7.2.4, change: "#12564", fault: "accepts an older claim to a slot because an earlier owner had stopped claiming it", noticed: [bus/claims/19, bus/claims/20], defect: quiet-slot-stays-free}
+    - {fixed: Valkey 8.0.0, change: "#466", fault: "answers an error to SETSLOT if giving away its last slot makes it a replica, which stops valkey-cli", none: "a race, and the change only makes valkey-cli accept the error"}
+    - {fixed: Valkey 8.0.0, change: "#754", fault: "treats the slots in a replica's header as a claim", noticed: [bus/claims/7], defect: replica-claims-slots}
+    - {fixed: Valkey 8.0.5, change: "#1285", fault: "keeps the keys of lost slots if it has lost all of them", noticed: [bus/dirty/1], defect: stray-keys-stay}
+    - {fixed: Valkey 8.1.0, change: "#1813", fault: "announces a new epoch only with its next ping", none: "it costs half a node timeout"}
+    - {fixed: Redis 3.0.0, change: "6baac558d", fault: "keeps the keys of a slot that another node has claimed, and shows it as importing", noticed: [bus/dirty/1], defect: stray-keys-stay}
+    - {fixed: Redis 3.0.0, change: "e26f4486b", fault: "assigns a slot as an UPDATE says, but keeps the previous config epoch", noticed: [bus/claims/8], defect: update-keeps-epoch}
+    - {fixed: Redis 7.0.0, change: "#10277", fault: "lets a slot migrate to a replica", noticed: [migration/setslot/1], defect: migrates-to-replica}
+    - {fixed: Valkey 8.0.2, change: "#1131", fault: "crashes when it loses a slot with keys while its clients are paused, as in a manual failover", noticed: [bus/dirty/3], defect: paused-loss-crashes}
+
+- about: Redirections
+  faults:
+    - {fixed: Redis 3.0.0, change: "9b7f8b1c9", fault: "leaves a client blocked on a key whose slot has migrated", noticed: [migration/blocked/1, migration/blocked/2], defect: blocked-not-redirected}
+    - {fixed: Redis 3.0.0, change: "698469206", fault: "answers TRYAGAIN in an importing slot although the missing key is the only one of the command", noticed: [migration/tryagain/2], defect: one-key-tries-again}
+    - {fixed: Redis 3.0.0, change: "da95d22ad", fault: "lets scripts use keys that other nodes own", noticed: [multikey/scripts/4], defect: scripts-reach-anywhere}
+    - {fixed: Redis 3.0.0, change: "21765c858", fault: "runs scripts without checking who owns their keys", noticed: [multikey/scripts/1], defect: script-anywhere}
+    - {fixed: Redis 3.0.7, change: "243b36680", fault: "answers ASK to MIGRATE, so the slot cannot be emptied", noticed: [migration/migrate/4, migration/several/1], defect: migrate-gets-ask}
+    - {fixed: Redis 3.2.0, change: "Cluster: fix Lua scripts replication to slave nodes", fault: "refuses, on a replica, what the scripts of its primary write", noticed: [failure/mended/1], defect: primary-scripts-refused}
+    - {fixed: Redis 3.2.10, change: "943bad81b", fault: "checks the slot of only the first key of BRPOP", noticed: [multikey/crossslot/4], defect: brpop-checks-first-key}
+    - {fixed: Redis 4.0.0, change: "7d9dd80db", fault: "finds no keys in commands with an argument for the number of keys", noticed: [redirection/moved/8, multikey/crossslot/1], defect: counted-keys-anywhere}
+    - {fixed: Redis 4.0.7, change: "230945712", fault: "redirects read-only scripts on a replica although the client has sent READONLY", noticed: [multikey/scripts/2], defect: scripts-taken-for-writes}
+    - {fixed: Redis 5.0.0, change: "e94b2053c", fault: "redirects clients blocked on a list whose slot has migrated, but not those blocked on other types", noticed: [migration/blocked/6], defect: only-lists-sent-on}
+    - {fixed: Redis 5.0.3, change: "Reject EXEC containing write commands against RO replica", fault: "executes a queued transaction with writes although it has become a replica", noticed: [multikey/multi/12], defect: exec-writes-on-replica}
+    - {fixed: Redis 5.0.10, change: "#7881", fault: "redirects XREAD BLOCK on a replica although the client has sent READONLY", noticed: [multikey/replica/1], defect: replica-reads-no-streams}
+    - {fixed: Redis 6.0.0, change: "Abort transactions after -READONLY error", fault: "executes the rest of a transaction after it has refused one of its commands", noticed: [multikey/multi/8, redirection/readonly/2], defect: refusal-keeps-transaction}
+    - {fixed: Redis 6.0.0, change: "c95a582a7", fault: "has no option to serve reads while the cluster is down", noticed: [failure/coverage/4, failure/settings/2], defect: reads-when-down-refused}
+    - {fixed: Redis 6.0.8, change: "#7766", fault: "redirects EXEC of a read-only transaction on a replica", noticed: [redirection/readonly/2], defect: exec-taken-for-write}
+    - {fixed: Redis 7.0.0, change: "#10615", fault: "lets a script with a shebang line use keys of several slots", noticed: [multikey/scripts/5], defect: scripts-cross-slots}
+    - {fixed: Redis 7.0.3, change: "#9526", fault: "answers ASK if only some of the keys have moved, although the target does not have the others", noticed: [migration/tryagain/1], defect: no-tryagain}
+    - {fixed: Redis 7.0.5, change: "#11223", fault: "runs a script with a shebang line that may write on a replica", noticed: [multikey/scripts/7], defect: scripts-only-read}
+    - {fixed: Redis 7.4.0, change: "#13276", fault: "redirects a transaction with SPUBLISH on a replica", noticed: [pubsub/mended/2]}
+    - {fixed: Redis 3.0.0, change: "df6eb004c", fault: "sorts by keys that other nodes own (SORT BY)", noticed: [multikey/sort/1], defect: sort-reads-anywhere}
+    - {fixed: Redis 3.0.0, change: "7980c22bf", fault: "reads keys that other nodes own for SORT GET", noticed: [multikey/sort/1], defect: sort-gets-anywhere}
+    - {fixed: Redis 3.0.0, change: "cf7d55561", fault: "finds no keys in EVAL", noticed: [redirection/getkeys/1, multikey/scripts/1], defect: script-anywhere}
+    - {fixed: Redis 3.0.0, change: "96e0b92d0", fault: "ignores the key that SORT writes to", noticed: [redirection/getkeys/2, redirection/moved/10], defect: keyword-keys-anywhere}
+    - {fixed: Redis 3.0.0, change: "8e382ab8f", fault: "uses the first of several STORE options of SORT, which writes to the last", noticed: [redirection/getkeys/2], defect: getkeys-first-store}
+    - {fixed: Redis 3.0.0, change: "be0802dac", fault: "uses the wrong arguments of ZUNIONSTORE as keys", noticed: [redirection/getkeys/1, redirection/moved/8], defect: counted-keys-anywhere}
+    - {fixed: Redis 3.0.6, change: "2dca8bbea", fault: "does not find the keys of MIGRATE KEYS", noticed: [redirection/getkeys/2], defect: migrate-keys-untold}
+    - {fixed: Redis 3.2.0, change: "b036dfb4b", fault: "executes a queued transaction although its slot has moved to another node", noticed: [multikey/multi/7], defect: exec-not-redirected}
+    - {fixed: Redis 3.2.0, change: "Cluster: make getNodeByQuery() responsible of -CLUSTERDOWN errors", fault: "executes a queued transaction although the cluster has gone down", noticed: [multikey/multi/13], defect: exec-while-down}
+    - {fixed: Redis 3.2.0, change: "2620c3c22", fault: "answers GEOPOS, GEOHASH and GEODIST without checking who owns the key", noticed: [redirection/others/1], defect: geo-reads-anywhere}
+    - {fixed: Redis 4.0.7, change: "6659008cd", fault: "crashes on OBJECT without a key", noticed: [redirection/getkeys/3], defect: object-without-key-crashes}
+    - {fixed: Redis 5.0.0, change: "e6f103e7f", fault: "crashes on COMMAND GETKEYS with an incomplete command", noticed: [redirection/getkeys/3], defect: getkeys-crashes}
+    - {fixed: Redis 5.0.0, change: "f19312df4", fault: "reads beyond the arguments of an incomplete XREAD", noticed: [redirection/getkeys/3], defect: unbalanced-xread-crashes}
+    - {fixed: Redis 5.0.0, change: "da7de0d62", fault: "takes a group called STREAMS for the option of XREADGROUP that precedes the keys", noticed: [redirection/getkeys/2], defect: getkeys-group-for-streams}
+    - {fixed: Redis 6.2.6, change: "#9455", fault: "reports no keys for MIGRATE with a single key", noticed: [redirection/getkeys/2], defect: migrate-key-untold}
+    - {fixed: Redis 7.0.0, change: "#9733", fault: "replies with an error to COMMAND GETKEYS of an EVAL without keys", noticed: [redirection/getkeys/2], defect: getkeys-refuses-keyless-eval}
+    - {fixed: Redis 7.0.0, change: "#9852", fault: "does not find the keys of LCS", noticed: [redirection/getkeys/2], defect: lcs-keys-untold}
+    - {fixed: Redis 7.0.6, change: "#11253", fault: "takes the password KEYS for the option KEYS of MIGRATE", noticed: [redirection/getkeys/2], defect: getkeys-password-for-keys}
+    - {fixed: Redis 7.0.12, change: "#12380", fault: "returns a wrong destination for a command with more than 256 keys", noticed: [redirection/mended/1], defect: getkeys-loses-destination}
+    - {fixed: Redis 6.0.16, change: "#9194", fault: "executes a transaction although a watched key has expired, if the key is not deleted yet", noticed: [multikey/multi/19], defect: undeleted-keys-unwatched}
+    - {fixed: Redis 7.0.1, change: "#10764", fault: "unblocks a client when a key appears whose name is another argument of its command", noticed: [multikey/blocked/2], defect: waits-for-options}
+    - {fixed: Redis 7.4.0, change: "#12906", fault: "stores a key that was not passed to a script in the slot of the passed keys, where it is lost", noticed: [multikey/scripts/8], defect: scripts-use-declared-slot}
+    - {fixed: Redis 7.0.9, change: "#11854", fault: "corrupts its memory on FLUSHALL if a client watches several keys", noticed: [multikey/multi/15], defect: flushed-keys-unwatched}
+    - {fixed: Redis 7.2.1, change: "#12522", fault: "reports no keys for SORT_RO", noticed: [redirection/mended/2], defect: sort-ro-key-untold}
+    - {fixed: Redis 3.0.0, change: "33f943b4c", fault: "leaves clients blocked if their key appears by other means than a push", noticed: [migration/blocked/9], defect: restored-keys-wake-nobody}
+    - {fixed: Redis 6.0.7, change: "#7671", fault: "executes a transaction although a watched key has lost its time to live", noticed: [multikey/multi/15], defect: persisted-keys-unwatched}
+
+- about: Migration
+  faults:
+    - {fixed: Redis 3.0.0, change: "7fda935ad", fault: "loses track of the database selected at the target", noticed: [migration/migrate/11], defect: refused-select-remembered}
+    - {fixed: Redis 3.0.6, change: "e6c803c7e", fault: "mixes up the replies to the keys of one MIGRATE, and deletes a key that the target refused", noticed: [migration/several/2], defect: migrate-loses-keys}
+    - {fixed: Redis 3.0.7, change: "856293498", fault: "tells its replicas to delete a key that has not moved", noticed: [migration/migrate/17], defect: refused-keys-leave-replicas}
+    - {fixed: Redis 3.0.7, change: "56c0b8533", fault: "gives a key the time to live of the previous one", noticed: [migration/several/3], defect: migrate-repeats-ttl}
+    - {fixed: Redis 3.0.7, change: "e15e518a6", fault: "redirects MIGRATE for keys of a slot that it is importing, so they cannot be returned", noticed: [migration/migrate/12], defect: imported-keys-stay}
+    - {fixed: Redis 3.2.8, change: "523117f71", fault: "reuses a connection on which an earlier MIGRATE has failed", noticed: [migration/again/1, migration/migrate/7], defect: dead-connection-kept}
+    - {fixed: Redis 3.2.8, change: "f917e0da4", fault: "closes a connection to the target that another MIGRATE needs", noticed: [migration/again/1, migration/migrate/7], defect: dead-connection-kept}
+    - {fixed: Redis 5.0.0, change: "f75229c12", fault: "migrates a key that expires during MIGRATE", none: "a race, and the key lives for a millisecond at the target"}
+    - {fixed: Redis 5.0.1, change: "c3043611b", fault: "assigns replies to the wrong keys if some have expired", noticed: [migration/several/1], defect: migrate-leaves-one}
+    - {fixed: Redis 5.0.10, change: "#7472", fault: "restores an expired key", noticed: [migration/dump/3], defect: restores-expired}
+    - {fixed: Redis 6.2.3, change: "#8815", fault: "gives a key the value of another one when it repeats a MIGRATE during which a key has expired", none: "a key has to expire and the connection has to break within one MIGRATE"}
+    - {fixed: Redis 7.0.0, change: "#8474", fault: "sends its replicas the remaining time to live of a key, not the time when it expires", noticed: [distribution/expiry/6], defect: expiry-told-relative}
+    - {fixed: Redis 7.0.5, change: "#11176", fault: "crashes when a client asks for an expired key of a migrating slot, if it has replicas", noticed: [migration/mended/1], defect: expired-ask-crashes}
+    - {fixed: Redis 7.4.0, change: "#13311", fault: "crashes if a client is blocked on a stream that migrates", noticed: [migration/blocked/11], defect: migrated-stream-crashes}
+    - {fixed: Valkey 9.0.0, change: "#2635", fault: "shows keys on replicas during their atomic migration", noticed: [atomic/replicas/2], defect: atomic-shows-early}
+    - {fixed: Valkey 9.0.0, change: "#2749", fault: "counts the keys that it has received in an atomic migration twice", noticed: [atomic/move/5], defect: atomic-counts-twice}
+    - {fixed: Redis 7.0.0, change: "#10306", fault: "leaves the readers of a consumer group blocked after their stream has migrated", noticed: [migration/blocked/11], defect: group-readers-wait-on}
+    - {fixed: Valkey 8.0.2, change: "#1155", fault: "crashes on RANDOMKEY in a transaction after a command with a key", noticed: [multikey/multi/20], defect: randomkey-in-exec-crashes}
+
+- about: Replication and expiry
+  faults:
+    - {fixed: Redis 3.0.4, change: "55ba77270", fault: "pings its replicas ten times too rarely, so they consider the link dead", noticed: [failure/resync/2], defect: replicas-pinged-seldom}
+    - {fixed: Redis 3.0.4, change: "292fec058", fault: "announces an offset from before the snapshot if writes arrive while the replica waits", noticed: [failure/mended/2], defect: fullresync-offset-early}
+    - {fixed: Redis 3.0.4, change: "Make sure we re-emit SELECT after each new slave full sync setup", fault: "does not send SELECT to a second replica", none: "it makes no difference with one database"}
+    - {fixed: Redis 3.2.0, change: "06e76bc3e", fault: "shows expired keys on a replica", noticed: [distribution/expiry/4], defect: replica-shows-expired}
+    - {fixed: Redis 3.0.0, change: "0d4380425", fault: "refuses the writes of its primary because it has too few replicas of its own", noticed: [failure/settings/6], defect: replica-needs-replicas}
+    - {fixed: Redis 6.0.10, change: "#8016", fault: "answers OBJECT ENCODING of an expired key on a replica", noticed: [distribution/expiry/4], defect: replica-shows-expired}
+    - {fixed: Redis 7.0.6, change: "#11296", fault: "keeps a connection open that only needed a snapshot, so a backup never ends", noticed: [failure/link/14], defect: snapshot-only-stays-open}
+    - {fixed: Redis 3.2.10, change: "#4048", fault: "revives an expired key by PERSIST", noticed: [distribution/lifetime/3], defect: persist-revives}
+    - {fixed: Redis 4.0.0, change: "#3899", fault: "loses the rest of a command if the link breaks in the middle of it", noticed: [failure/resync/10], defect: half-commands-skipped}
+    - {fixed: Redis 4.0.0, change: "PSYNC2: Do not accept WAIT in slave instances", fault: "accepts WAIT on a replica", noticed: [failure/writes/6], defect: replica-waits}
+    - {fixed: Redis 4.0.7, change: "689b64c3a", fault: "drops its backlog when it takes over, so the other replicas need a full synchronization", noticed: [failure/resync/22], defect: promoted-drops-backlog}
+    - {fixed: Redis 4.0.11, change: "fix exists command on slave", fault: "reports an expired key as existing on a replica", noticed: [distribution/expiry/4], defect: replica-shows-expired}
+    - {fixed: Redis 5.0.0, change: "25f017e56", fault: "does not replicate what a blocked client has taken", noticed: [migration/blocked/7], defect: waiters-take-here-alone}
+    - {fixed: Redis 5.0.9, change: "e56b6db31", fault: "does not replicate which consumer got a stream entry if the consumer was blocked", noticed: [migration/blocked/8], defect: waiting-readers-stay-here}
+    - {fixed: Redis 6.2.3, change: "#8868", fault: "lets a client that presents itself as a replica write, and crashes", noticed: [limits/replica/2], defect: replica-links-write}
+    - {fixed: Redis 7.0.0, change: "#10243", fault: "crashes on PSYNC with an invalid offset", noticed: [limits/replica/1], defect: bad-offset-crashes}
+    - {fixed: Redis 5.0.4, change: "fix replicationid will not change", fault: "keeps the old replication id when it becomes a primary, and takes the writes of its old primary for its own", noticed: [failure/diverged/1], defect: promotion-keeps-history}
+    - {fixed: Redis 6.0.4, change: "eec769be5", fault: "lets a replica continue from the backlog although it has writes that the new primary never had", noticed: [failure/diverged/1], defect: diverged-goes-on}
+    - {fixed: Redis 6.0.4, change: "eec769be5", fault: "forces the other replicas into a full synchronization when it takes over", noticed: [failure/resync/1, interop/partial/2], defect: promotion-keeps-history}
+    - {fixed: Redis 6.0.17, change: "#10249", fault: "lets scripts write although there are fewer replicas than min-replicas-to-write", noticed: [failure/settings/4], defect: scripts-need-no-replicas}
+    - {fixed: Redis 7.0.0, change: "#9340", fault: "cannot replicate a command that is longer than the limit for clients", none: "it takes a gigabyte"}
+    - {fixed: Redis 7.0.0, change: "#9757", fault: "answers PING on a replica that has lost its primary, with replica-serve-stale-data no", noticed: [failure/settings/5], defect: stale-ping-answered}
+    - {fixed: Redis 7.2.0, change: "#11761", fault: "hides an expired key on a replica even from the commands of its primary", noticed: [distribution/expiry/7], defect: hides-from-primary}
+    - {fixed: Redis 4.0.0, change: "a3e53cf9b", fault: "keeps evicting keys during a manual failover, so the replica never reaches its offset", noticed: [distribution/eviction/2], defect: evicts-while-handing-over}
+    - {fixed: Valkey 9.0.2, change: "#3004", fault: "puts keys into the wrong slot when it loads its append-only file", noticed: [distribution/keys/8], defect: file-loads-one-slot}
+    - {fixed: Redis 8.0.0, change: "#13863", fault: "hangs on RANDOMKEY if all keys expire during a manual failover", noticed: [distribution/expiry/14]}
+
+- about: Publish and subscribe
+  faults:
+    - {fixed: Redis 3.0.0, change: "344a065d5", fault: "delivers a message twice to subscribers of replicas", noticed: [pubsub/cluster/1], defect: publishes-twice}
+    - {fixed: Redis 7.0.9, change: "#11752", fault: "crashes on SPUBLISH if the link to a node of its shard is down", noticed: [pubsub/mended/1], defect: unlinked-spublish-crashes}
+    - {fixed: Redis 7.4.0, change: "#12577", fault: "does not unsubscribe clients of a replica when the slot of their shard channel moves to another shard", noticed: [pubsub/shard/12, pubsub/shard/18], defect: replica-subscribers-stay}
+    - {fixed: Redis 7.4.0, change: "#12896", fault: "crashes when it loses the slot of a shard channel with subscribers", noticed: [pubsub/shard/8], defect: gone-subscribers-crash}
+    - {fixed: Valkey 8.0.5, change: "#2137", fault: "unsubscribes clients from channels of a slot that has not moved", noticed: [pubsub/shard/13], defect: all-subscribers-go}
+    - {fixed: Valkey 8.0.2, change: "#1265", fault: "refuses UNSUBSCRIBE without a subscription, and clients wait for the reply", noticed: [pubsub/cluster/6], defect: unsubscribe-unsaid}
+    - {fixed: Redis 7.0.1, change: "#10792", fault: "delivers messages of shard channels as ordinary ones", noticed: [pubsub/shard/1], defect: smessage-as-message}
+    - {fixed: Redis 7.2.0, change: "#11084", fault: "does not notify clients with client-side caching when another node has claimed the slot of a key", noticed: [pubsub/caching/2], defect: lost-keys-stay-cached}
+    - {fixed: Redis 7.0.0, change: "#9422", fault: "notifies a client with client-side caching of its own change before it replies to the command", noticed: [pubsub/caching/4], defect: own-changes-told-first}
+    - {fixed: Redis 7.2.0, change: "#11770", fault: "does not track keys that scripts read for clients with client-side caching", noticed: [pubsub/caching/4], defect: script-reads-untracked}
+    - {fixed: Redis 8.8.0, change: "#15094", fault: "crashes when a transaction disconnects the subscriber of a channel in another slot", noticed: [pubsub/shard/19], defect: killed-subscriber-crashes}
+
+- about: nodes.conf, names and cluster information
+  faults:
+    - {fixed: Redis 3.0.0, change: "fb659cd33", fault: "does not start on a nodes.conf with empty lines", noticed: [setup/restart/6, setup/nodesconf/14], defect: empty-lines-refused}
+    - {fixed: Redis 3.0.0, change: "7fb14b73b", fault: "loses its epochs when it stops", noticed: [setup/restart/4], defect: nodes-conf-without-vars}
+    - {fixed: Redis 3.0.0, change: "60c448b58", fault: "crashes on a damaged nodes.conf", noticed: [setup/nodesconf/2], defect: damaged-file-crashes}
+    - {fixed: Redis 3.2.6, change: "Cluster: handle zero bytes at the end of nodes.conf", fault: "does not start when a power cut has left zeros at the end of nodes.conf", noticed: [setup/nodesconf/4], defect: zeros-refused}
+    - {fixed: Redis 4.0.0, change: "Cluster: persist bus port in nodes.conf", fault: "expects all bus ports 10000 above the client ports after a restart", noticed: [setup/restart/8], defect: bus-port-guessed}
+    - {fixed: Redis 4.0.0, change: "dc98907e5", fault: "shows a different address for itself than it announces", noticed: [endpoints/ip/1], defect: announced-ip-ignored}
+    - {fixed: Redis 5.0.11, change: "#7674", fault: "cannot restart after it was killed while saving, because its child process still locks the file", none: "the harness kills a node together with its child processes"}
+    - {fixed: Redis 7.0.0, change: "#10435", fault: "reads a host name in nodes.conf wrongly", noticed: [endpoints/hostname/4], defect: hostname-not-loaded}
+    - {fixed: Redis 7.0.1, change: "#10683", fault: "returns slots as strings in CLUSTER SHARDS", noticed: [redirection/resp3/1, setup/shards/1], defect: shard-slots-as-text}
+    - {fixed: Redis 7.0.3, change: "#10942", fault: "crashes on CLUSTER SHARDS while a node is joining", noticed: [setup/shards/4], defect: handshake-crashes-shards}
+    - {fixed: Redis 7.0.6, change: "#10745", fault: "sends newly announced ports to others, but still shows the old ones itself", noticed: [endpoints/port/2, endpoints/port/5], defect: announced-bus-port-ignored}
+    - {fixed: Redis 7.0.6, change: "#11297", fault: "shows an empty host name in CLUSTER SHARDS for nodes without one", noticed: [endpoints/hostname/1], defect: shards-empty-hostname}
+    - {fixed: Redis 7.2.0, change: "#10924", fault: "overwrites nodes.conf in place, and loses it if the disk is full", noticed: [failure/disk/4, failure/disk/5], defect: half-nodes-conf}
+    - {fixed: Redis 7.2.0, change: "#12325", fault: "saves only the first 40 bytes of the human-readable names of nodes", noticed: [endpoints/mended/1], defect: nodenames-cut}
+    - {fixed: Redis 7.2.0, change: "#12411", fault: "writes a comma after an address without a host name", noticed: [endpoints/mended/2], defect: comma-without-hostname}
+    - {fixed: Redis 8.0.0, change: "#13877", fault: "exchanges shard ids with its primary again and again", none: "a race: a replica has to announce another shard id than its primary"}
+    - {fixed: Redis 8.0.0, change: "#13468", fault: "does not start when a replica's shard id in nodes.conf differs from its primary's", noticed: [setup/nodesconf/7], defect: other-shard-id-refused}
+    - {fixed: Redis 7.2.2, change: "#12569", fault: "chooses the port in replies by whether its own bus uses TLS, not by the client", noticed: [secure/ports], defect: one-port-for-all}
+    - {fixed: Valkey 7.2.6, change: "#790", fault: "shows no slots in CLUSTER SHARDS for a shard whose primary has failed", noticed: [setup/shards/7], defect: failed-hides-shard}
+    - {fixed: Valkey 8.0.0, change: "#564", fault: "answers CLUSTER SLOTS with outdated host names", noticed: [endpoints/hostname/1, endpoints/preferred/1], defect: topology-cached}
+    - {fixed: Valkey 9.0.0, change: "#2283", fault: "keeps its old shard id when it is reset as a replica", none: "Redis still does"}
+    - {fixed: Valkey 9.1.0, change: "#2852", fault: "starts with a nodes.conf that lists a node twice", none: "no scenario writes such a file"}
+    - {fixed: Valkey 9.1.0, change: "#3280", fault: "does not save immediately that a replica never takes over", none: "it is saved with the next change"}
+    - {fixed: Redis 7.0.0, change: "#9287", fault: "lists replicas without data in CLUSTER SLOTS", noticed: [setup/slots/4], defect: slots-list-blank}
+    - {fixed: Redis 7.0.3, change: "#10898", fault: "refuses CLUSTER RESET without an argument", noticed: [setup/reset/1, basics/reset], defect: reset-needs-argument}
+    - {fixed: Valkey 8.1.0, change: "#1563", fault: "does not count PUBLISH and SPUBLISH messages with a short header in CLUSTER INFO", noticed: [monitoring/messages/2], defect: published-not-counted}
+    - {fixed: Valkey 8.0.0, change: "#581", fault: "caches CLUSTER SLOTS for TLS and plain-text clients together, with the ports for one of them", noticed: [secure/ports], defect: one-port-for-all}
+    - {fixed: Valkey 8.0.1, change: "#1072", fault: "crashes when a script calls CLUSTER SLOTS on a TLS connection", noticed: [secure/mended/1], defect: scripted-slots-crash}
+    - {fixed: Valkey 8.1.2, change: "#2186", fault: "sends others its previous port after CONFIG SET has changed it", none: "only the node itself shows the old port; endpoints/port/6 asks the others"}
