@@ -6,13 +6,13 @@ TARGETS ?=
 OUT     ?= reports/out
 
 # With GOTOOLCHAIN=local, an older Go cannot download the version in go.mod: report that instead of failing later.
-ifneq ($(filter conformance bench bin image test,$(or $(MAKECMDGOALS),help)),)
+ifneq ($(filter conformance bench bin dist image test test-all,$(or $(MAKECMDGOALS),help)),)
 ifeq ($(shell $(GO) version 2>/dev/null),)
 $(error there is no go on your PATH, or it is too old: install Go 1.26 or newer from https://go.dev/dl)
 endif
 endif
 
-.PHONY: help conformance publish-conformance publish-versions defects bench publish-bench bench-smoke benchcmp speed test race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
+.PHONY: help conformance publish-conformance publish-versions defects bench publish-bench bench-smoke benchcmp speed test test-all pages dist race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
 CONCURRENT = . $(NODES) ./steps/... ./compose/... ./bench/... ./reports/...
@@ -34,6 +34,15 @@ publish-conformance: ## update reports/published/conformance; needs an idle mach
 
 publish-versions: ## update reports/published/versions with releases of Redis and Valkey (docs/report.md)
 	.ci/publish-versions $(ARGS)
+
+pages: bin ## make the pages of the published runs, in reports/out/published
+	for run in conformance versions; do \
+		bin/clusterspec merge --out $(OUT)/published/$$run reports/published/$$run/report.json.gz >/dev/null || test $$? -le 2 || exit; \
+	done
+	for run in bench-redis-7.0 bench-atomic; do \
+		mkdir -p $(OUT)/published/$$run && cp reports/published/$$run/bench.json $(OUT)/published/$$run/ && \
+		bin/clusterspec bench page $(OUT)/published/$$run/bench.json || exit; \
+	done
 
 defects: ## check that the scenarios notice every deliberate error of the reference (docs/defects.md)
 	$(GO) run . defects --out $(OUT) $(ARGS)
@@ -82,6 +91,9 @@ fuzz: ## run every fuzz target for FUZZTIME (default 20s)
 
 bin: ## build the clusterspec binary into bin/
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags='-s -w' -o bin/clusterspec .
+
+dist: ## build archives for Linux, macOS and Windows, with checksums, into bin/dist
+	GO="$(GO)" .ci/dist
 
 # The binary for images. On Linux it is that of `make bin`, which is reused if nothing has changed.
 LINUX = $(if $(filter Linux,$(shell uname -s)),bin/clusterspec,bin/linux/clusterspec)

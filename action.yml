@@ -1,10 +1,10 @@
 name: clusterspec
-description: Judge a server that speaks Redis Cluster, and keep the report
+description: Test a server that speaks Redis Cluster, and keep the report
 author: clusterspec
 branding: { icon: check-circle, color: green }
 inputs:
   target:
-    description: What to judge, as clusterspec run --target takes it; several are written on lines of their own. Empty where clusterspec.yaml names it
+    description: What to test, as clusterspec run --target takes it; several are written on lines of their own. Empty where clusterspec.yaml names it
     default: ""
   declaration:
     description: File of known deviations and features that are not there
@@ -66,7 +66,7 @@ runs:
     # A branch moves, so only what cannot is kept.
     - name: Take the program from an earlier run
       if: inputs.version == '' || startsWith(inputs.version, 'v') && contains(inputs.version, '.')
-      uses: actions/cache@v4
+      uses: actions/cache@v5
       with:
         path: ${{ steps.prepare.outputs.folder }}
         key: ${{ steps.prepare.outputs.key }}
@@ -138,7 +138,7 @@ runs:
       run: if [ -f "$REPORT/summary.md" ]; then cat "$REPORT/summary.md" >> "$GITHUB_STEP_SUMMARY"; fi
     - name: Keep the report
       if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v6
       with:
         name: ${{ steps.prepare.outputs.artifact }}
         path: ${{ inputs.report }}
