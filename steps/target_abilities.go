@@ -45,6 +45,7 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"full-disk":         requires[target.DiskFiller]("fill a node's disk"),
 		cluster.AtomicMoves: cluster.AtomicMissing,
 		replicateNoOne:      replicateNoOneMissing,
+		databases:           databasesMissing,
 		clusterScan:         commandMissing(clusterScan),
 		hexpire:             commandMissing(hexpire),
 	}
@@ -188,11 +189,12 @@ const (
 	replicateNoOne = "replicate-no-one"
 	clusterScan    = "clusterscan"
 	hexpire        = "hexpire"
+	databases      = "databases"
 )
 
 var abilitySince = map[string]string{cluster.AtomicMoves: cluster.AtomicSince, replicateNoOne: "Valkey 9.0",
-	clusterScan: "Valkey 9.1",
-	hexpire:     "7.4"}
+	clusterScan: "Valkey 9.1", databases: "Valkey 9.0",
+	hexpire: "7.4"}
 
 // replicateNoOneMissing looks at the arity of CLUSTER REPLICATE, since the command itself would change a replica.
 func replicateNoOneMissing(ctx context.Context, n target.Node) string {
@@ -203,6 +205,13 @@ func replicateNoOneMissing(ctx context.Context, n target.Node) string {
 		}
 	}
 	return "the server has no CLUSTER REPLICATE NO ONE (" + abilitySince[replicateNoOne] + ")"
+}
+
+func databasesMissing(ctx context.Context, n target.Node) string {
+	if reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "cluster-databases"); err == nil && len(reply.Items) > 0 {
+		return ""
+	}
+	return "the server has no option cluster-databases (" + abilitySince[databases] + ")"
 }
 
 // commandMissing checks that the server has the command that an ability is named after.

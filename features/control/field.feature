@@ -15,7 +15,10 @@ Feature: A controller among people, other tools and nodes that partly fail
       And 1 controller manages the cluster
       When a client sends "ACL SETUSER default -<command>" to node <node>
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
+      Then the controller answers 409 and says "NOPERM"
+      When an operator asks for "POST /cluster/migration/start?force=true" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 10 node timeouts the operation is failed and says "NOPERM"
+      And no node has an open slot
       When a client sends "ACL SETUSER default +<command>" to node <node>
       And an operator asks for "POST /operations/<operation>/resume"
       Then within 20 node timeouts the operation is completed
@@ -27,14 +30,14 @@ Feature: A controller among people, other tools and nodes that partly fail
         | restore-asking | B    |
 
     @id:control/field/2 @must @needs:controller @needs:config @cmd:config-set
-    Scenario: A migration fails if the source has too few replicas for min-replicas-to-write
+    Scenario: A migration is refused if the source has too few replicas for min-replicas-to-write
       Given a cluster client writes 20 keys of slots 0-9
       And 1 controller manages the cluster
       When a client sends "CONFIG SET min-replicas-to-write 1" to node A
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
-      Then within 10 node timeouts the operation is failed and says "min-replicas-to-write"
+      Then the controller answers 409 and says "min-replicas-to-write"
       When a client sends "CONFIG SET min-replicas-to-write 0" to node A
-      And an operator asks for "POST /operations/<operation>/resume"
+      And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 20 node timeouts the operation is completed
       And a cluster client reads every one of the keys back
 
@@ -240,7 +243,7 @@ Feature: A controller among people, other tools and nodes that partly fail
       Given a cluster client writes 20 keys of slots 0-9
       And 1 controller manages the cluster
       When a client sends "ACL SETUSER default -cluster|setslot" to node B
-      And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
+      And an operator asks for "POST /cluster/migration/start?force=true" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 10 node timeouts the operation is failed and says "NOPERM"
       And CLUSTER NODES on node A shows no open slot
       When a client sends "ACL SETUSER default +cluster|setslot" to node B

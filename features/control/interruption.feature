@@ -45,11 +45,11 @@ Feature: A controller continues after an interruption
   Rule: An operation that cannot continue says what a person has to do, and continues afterwards
 
     @id:control/advice/1 @must @needs:controller @needs:config @cmd:config-set
-    Scenario: A migration fails if the target has no memory left, and can be resumed
+    Scenario: A forced migration fails if the target has no memory left, and can be resumed
       Given a cluster client writes 20 keys of slots 0-9
       And 1 controller manages the cluster
       When a client sends "CONFIG SET maxmemory 1" to node B
-      And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
+      And an operator asks for "POST /cluster/migration/start?force=true" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "keys_per_second": 10000}
       Then within 20 node timeouts the operation is failed and says "maxmemory"
       And a cluster client reads every one of the keys back
       When a client sends "CONFIG SET maxmemory 0" to node B

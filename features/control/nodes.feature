@@ -69,3 +69,51 @@ Feature: A controller adds, removes and reconfigures nodes
       Then the reply is array [bulk "maxmemory", bulk "1073741824"]
       When an operator asks for "POST /cluster/rolling" with {"config": {"no-such-option": "1"}}
       Then within 20 node timeouts the operation is failed and says "no-such-option"
+
+  Rule: A node that has joined can take slots at once
+
+    @id:control/nodes/6 @must @needs:controller @needs:config @cmd:config-set
+    Scenario: With the default node timeout, a plan gives slots to a node that has just joined
+      Given 4 nodes that do not know each other
+      And 1 controller manages the cluster
+      When an operator asks for "POST /cluster/formation" with {"seeds": ["<A.addr>", "<B.addr>", "<C.addr>"]}
+      Then within 40 node timeouts the operation is completed
+      When an operator asks for "POST /cluster/rolling" with {"config": {"cluster-node-timeout": "15000"}, "temporary": true}
+      Then within 20 node timeouts the operation is completed
+      When a client sends "CONFIG SET cluster-node-timeout 15000" to node D
+      And a cluster client writes 200 keys
+      And an operator asks for "POST /cluster/nodes" with {"address": "<D.addr>"}
+      Then within 40 node timeouts the operation is completed
+      And node D reports cluster_state "ok"
+      When an operator asks for "POST /cluster/plans" with {"balance": "slots"}
+      And an operator asks for "POST /cluster/plans/<plan>/apply"
+      Then within 60 node timeouts the operation is completed
+      And the controller answers "GET /cluster/nodes/<D.id>" by 200 and says ":4096,"
+      And a cluster client reads every one of the keys back
+
+    @id:control/nodes/7 @must @needs:controller
+    Scenario: A controller adds a replica
+      Given 2 nodes that do not know each other
+      And 1 controller manages the cluster
+      When an operator asks for "POST /cluster/slots/assign" with {"slots": "0-16383", "to": "<A.id>"}
+      Then within 20 node timeouts the operation is completed
+      When an operator asks for "POST /cluster/nodes" with {"address": "<B.addr>", "replica_of": "<A.id>"}
+      Then within 40 node timeouts the operation is completed
+      And node B is a replica
+      And node B reports cluster_state "ok"
+
+  Rule: A rolling change lasts, and a rolling restart keeps all keys
+
+    @id:control/nodes/8 @must @needs:controller @needs:restart @needs:config-file @cmd:config-rewrite @cmd:shutdown
+    Scenario: An option that a controller has set is still set after a rolling restart
+      Given a cluster of 1 primary with 1 replica each
+      And a cluster client writes 100 keys
+      And 1 controller manages the cluster
+      When an operator asks for "POST /cluster/rolling" with {"config": {"maxmemory": "1gb"}}
+      Then within 20 node timeouts the operation is completed
+      When an operator asks for "POST /cluster/rolling" with {"restart": true}
+      And a supervisor restarts the nodes that shut down, until the operation ends
+      Then the operation is completed
+      And "CONFIG GET maxmemory" sent to node A gives array [bulk "maxmemory", bulk "1073741824"]
+      And "CONFIG GET maxmemory" sent to node A1 gives array [bulk "maxmemory", bulk "1073741824"]
+      And within 10 node timeouts a cluster client reads every one of the keys back

@@ -20,6 +20,7 @@ var abilityMeanings = map[string]string{
 	"config":           "CONFIG GET",
 	"config-file":      "nodes start with a configuration file",
 	"controller":       "the suite can start `clusterspec control`",
+	"databases":        "several databases in a cluster (`cluster-databases`), as in Valkey 9",
 	"debug":            "DEBUG is allowed; a step that sends it adds this tag by itself",
 	"exporter":         "prometheus-redis-exporter is on the PATH of this machine",
 	"full-disk":        "each node can have a small disk of its own, which the suite fills",

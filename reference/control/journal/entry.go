@@ -16,9 +16,18 @@ type Entry struct {
 	Ask        *Ask        `json:"ask,omitempty"`
 	Progress   *Progress   `json:"progress,omitempty"`
 	Trouble    *Trouble    `json:"trouble,omitempty"`
+	Note       *Note       `json:"note,omitempty"`
 	End        *End        `json:"end,omitempty"`
 	Plan       *Plan       `json:"plan,omitempty"`
 	Controller *Controller `json:"controller,omitempty"`
+}
+
+// isEvent reports whether users are told of the entry. Counters and bookkeeping only show in the operation.
+func (e *Entry) isEvent() bool {
+	if p := e.Progress; p != nil {
+		return p.Moved != nil || !p.Held.Empty() || p.Finished != ""
+	}
+	return e.Note == nil || e.Note.Warning != ""
 }
 
 // Accept starts an operation.
@@ -26,6 +35,8 @@ type Accept struct {
 	Spec   Spec   `json:"spec"`
 	Key    string `json:"key,omitempty"`    // Idempotency-Key
 	Digest string `json:"digest,omitempty"` // of the request that came with the key
+	// Warnings are the risks that the user has accepted, and what could not be checked.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Ask is a user's request about a running operation: another state, or held slots to be completed.
@@ -35,6 +46,7 @@ type Ask struct {
 	// whether to move the slots back once the operation has ended
 	TakeBack *bool  `json:"take_back,omitempty"`
 	Advice   string `json:"advice,omitempty"` // why that is impossible
+	Force    bool   `json:"force,omitempty"`  // go on in spite of risks
 }
 
 // Progress is what was done since the last entry.
@@ -54,6 +66,22 @@ type Trouble struct {
 	Error string `json:"error"`
 }
 
+// Note is something that an operation has found out on its way. Unlike Progress, it is no success.
+type Note struct {
+	Warning string `json:"warning,omitempty"`
+	// Alarm says that a user has to act on the warning: the operation does its work, and then fails with it.
+	Alarm bool   `json:"alarm,omitempty"`
+	Doubt *Doubt `json:"doubt,omitempty"` // replaces that of the same slot and database; one without keys removes it
+	Run   *Run   `json:"run,omitempty"`   // the process of a node that keys move from or to
+}
+
+// Doubt is keys of a MIGRATE that the target did not confirm. They stayed at the source, but may have arrived too.
+type Doubt struct {
+	Slot     int      `json:"slot"`
+	Database int      `json:"database"`
+	Keys     [][]byte `json:"keys"`
+}
+
 // End ends an operation.
 type End struct {
 	State  State  `json:"state"`
@@ -68,6 +96,13 @@ type Plan struct {
 	Created time.Time `json:"created"`
 	Moves   []Move    `json:"moves"`
 	Remove  string    `json:"remove,omitempty"` // the node that is drained
+	Risks   []Risk    `json:"risks,omitempty"`  // when it was made
+}
+
+// Risk is something that would make an operation fail or do harm.
+type Risk struct {
+	Kind   string `json:"kind" enum:"memory,large-key,version,database,stray-keys,permission,writes,functions,users,open-slots"`
+	Detail string `json:"detail"`
 }
 
 // Controller is a member of the group.

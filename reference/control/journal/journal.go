@@ -77,8 +77,7 @@ func (j *Journal) Apply(index uint64, entry Entry) (*Operation, error) {
 	if entry.Accept != nil && (op == nil || op.ID != OperationID(index)) {
 		return op, nil // a repeated request starts nothing
 	}
-	if entry.Progress == nil || entry.Progress.Moved != nil || !entry.Progress.Held.Empty() ||
-		entry.Progress.Finished != "" {
+	if entry.isEvent() {
 		j.Recent = append(j.Recent, Event{Index: index, Entry: entry})
 		if len(j.Recent) > keepEvents*5/4 {
 			j.Recent = slices.Clone(j.Recent[len(j.Recent)-keepEvents:])
@@ -127,7 +126,7 @@ func (j *Journal) accept(index uint64, entry Entry) (*Operation, error) {
 		return nil, err
 	}
 	op := &Operation{ID: OperationID(index), State: Running, Spec: accept.Spec, By: entry.By, Created: entry.Time,
-		Changed: entry.Time}
+		Changed: entry.Time, Warnings: accept.Warnings}
 	j.Operations[op.ID] = op
 	j.Order = append(j.Order, op.ID)
 	if back := j.Operations[op.RollbackOf]; back != nil && back.TakeBack {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/control/topology"
@@ -75,6 +76,8 @@ type Spec struct {
 	Members       []Founder         `json:"members,omitempty"`
 	Config        map[string]string `json:"config,omitempty"`
 	RollbackOf    string            `json:"rollback_of,omitempty"`
+	Force         bool              `json:"force,omitempty"`     // go on in spite of risks
+	Temporary     bool              `json:"temporary,omitempty"` // do not write Config to configuration files
 }
 
 // Founder is a node that a new cluster is formed of.
@@ -135,7 +138,15 @@ type Operation struct {
 	LastError string     `json:"last_error,omitempty"`
 	Since     *time.Time `json:"trouble_since,omitempty"` // time of the first error since something last succeeded
 	Advice    string     `json:"advice,omitempty"`
+
+	Warnings []string          `json:"warnings,omitempty"`
+	Alarm    string            `json:"alarm,omitempty"` // the warnings that it has yet to fail with
+	Doubts   []Doubt           `json:"doubts,omitempty"`
+	Runs     map[string]string `json:"runs,omitempty"` // run ids of the nodes that keys move from or to
 }
+
+// keepWarnings limits the warnings of an operation. Alarms are kept beyond it.
+const keepWarnings = 100
 
 // updateReached computes the progress. Both slots and keys take time, so the smaller of the two fractions counts.
 func (o *Operation) updateReached() {
@@ -159,6 +170,7 @@ func (o *Operation) clone() *Operation {
 	c.Origins = slices.Clip(o.Origins)
 	c.Finished = slices.Clone(o.Finished)
 	c.Config = maps.Clone(o.Config)
+	c.Warnings = slices.Clip(o.Warnings)
 	return &c
 }
 
@@ -208,10 +220,15 @@ func (o *Operation) take(entry Entry) error {
 		if o.Since == nil {
 			o.Since = &entry.Time
 		}
+	case entry.Note != nil:
+		o.note(entry.Note)
 	case entry.End != nil:
 		o.State, o.Advice = entry.End.State, entry.End.Advice
 		if entry.End.Error != "" {
 			o.LastError = entry.End.Error
+		}
+		if entry.End.Error == o.Alarm {
+			o.Alarm = ""
 		}
 		if o.State.Ended() {
 			o.Ended = &entry.Time
@@ -225,6 +242,33 @@ func (o *Operation) take(entry Entry) error {
 	return nil
 }
 
+func (o *Operation) note(n *Note) {
+	if n.Warning != "" && !slices.Contains(o.Warnings, n.Warning) {
+		switch {
+		case n.Alarm:
+			o.Alarm = strings.TrimPrefix(o.Alarm+"; "+n.Warning, "; ")
+			o.Warnings = append(o.Warnings, n.Warning)
+		case len(o.Warnings) < keepWarnings:
+			o.Warnings = append(o.Warnings, n.Warning)
+		case len(o.Warnings) == keepWarnings:
+			o.Warnings = append(o.Warnings, "further warnings are only in the events")
+		}
+	}
+	if d := n.Doubt; d != nil {
+		o.Doubts = slices.DeleteFunc(slices.Clone(o.Doubts),
+			func(old Doubt) bool { return old.Slot == d.Slot && old.Database == d.Database })
+		if len(d.Keys) > 0 {
+			o.Doubts = append(o.Doubts, *d)
+		}
+	}
+	if n.Run != nil {
+		runs := map[string]string{}
+		maps.Copy(runs, o.Runs)
+		runs[n.Run.Node] = n.Run.Run
+		o.Runs = runs
+	}
+}
+
 // applyAsk changes the state as a user asks, if the current state allows it.
 func (o *Operation) applyAsk(ask *Ask) error {
 	allowed := map[State][]State{
@@ -234,6 +278,7 @@ func (o *Operation) applyAsk(ask *Ask) error {
 	}
 	if ask.State != "" {
 		if ask.State == o.State {
+			o.Force = o.Force || ask.Force
 			return nil
 		}
 		if !slices.Contains(allowed[ask.State], o.State) {
@@ -242,6 +287,7 @@ func (o *Operation) applyAsk(ask *Ask) error {
 		o.State = ask.State
 		o.Ended, o.Advice, o.Since = nil, "", nil
 	}
+	o.Force = o.Force || ask.Force
 	if ask.TakeBack != nil {
 		o.TakeBack, o.Advice = *ask.TakeBack, ask.Advice
 	}

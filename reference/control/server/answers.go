@@ -139,7 +139,7 @@ func nodeOf(c *topology.Cluster, member *topology.Member) Node {
 type Operation struct {
 	ID           string      `json:"id"`
 	Kind         string      `json:"kind"`
-	State        string      `json:"state" enum:"running,holding,paused,cancelling,cancelled,completed,failed"`
+	State        string      `json:"state" enum:"planned,running,holding,paused,cancelling,cancelled,completed,failed"`
 	By           string      `json:"by,omitempty"`
 	Created      time.Time   `json:"created"`
 	Changed      time.Time   `json:"changed"`
@@ -161,6 +161,9 @@ type Operation struct {
 	Advice       string      `json:"advice,omitempty" doc:"What you have to do to continue"`
 	Moved        []MovedInfo `json:"moved,omitempty"`
 	NodesDone    []string    `json:"nodes_done,omitempty"`
+
+	Warnings []string       `json:"warnings,omitempty" doc:"What could not be checked or made safe, with its keys"`
+	Risks    []journal.Risk `json:"risks,omitempty" doc:"Of a dry run: why the operation needs force"`
 }
 
 // Move is slots and the node they go to.
@@ -184,7 +187,7 @@ func operationOf(op *journal.Operation) Operation {
 		TotalSlots: slots.Count(), SlotsMoved: op.Done.Count(), KeysMigrated: op.KeysMigrated,
 		TotalKeys: op.KeysMigrated + op.KeysLeft, Estimated: !op.State.Ended(),
 		Progress: op.Reached, LastError: op.LastError, TroubleSince: op.Since,
-		Advice: op.Advice, NodesDone: op.Finished,
+		Advice: op.Advice, NodesDone: op.Finished, Warnings: op.Warnings,
 	}
 	if held := op.Held.Without(op.Done); !held.Empty() {
 		view.SlotsHeld = held.String()

@@ -84,6 +84,7 @@ type Body[T any] struct{ Body T }
 
 // Accepted is an operation that was started, with the URL to follow it.
 type Accepted struct {
+	Status   int
 	Location string `header:"Location"`
 	Body     Operation
 }
@@ -92,7 +93,7 @@ func accepted(op *journal.Operation, err error) (*Accepted, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Accepted{Location: "/operations/" + op.ID, Body: operationOf(op)}, nil
+	return &Accepted{Status: http.StatusAccepted, Location: "/operations/" + op.ID, Body: operationOf(op)}, nil
 }
 
 // Once is the header that makes a write safe to repeat.

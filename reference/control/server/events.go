@@ -56,6 +56,8 @@ func eventOf(event journal.Event, op *journal.Operation) Event {
 		view.What, view.Detail = "held", "slots "+entry.Progress.Held.String()
 	case entry.Trouble != nil:
 		view.What, view.Detail = "trouble", entry.Trouble.Error
+	case entry.Note != nil:
+		view.What, view.Detail = "warning", entry.Note.Warning
 	case entry.End != nil:
 		view.What, view.Detail = "ended", string(entry.End.State)
 		if entry.End.Error != "" {

@@ -124,7 +124,7 @@ func (c *Controller) found(ctx context.Context) {
 			}
 			members, err := c.founders(ctx, wish)
 			if err == nil {
-				_, err = c.accept(ctx, journal.Spec{Kind: journal.Formation, Members: members}, "", "")
+				_, err = c.accept(ctx, journal.Accept{Spec: journal.Spec{Kind: journal.Formation, Members: members}})
 			}
 			if err == nil {
 				return

@@ -38,6 +38,8 @@ type Founding struct {
 type Round struct {
 	Restart bool              `json:"restart,omitempty" doc:"Stop each node with SHUTDOWN; its service manager must start it again"`
 	Config  map[string]string `json:"config,omitempty" doc:"Options to set with CONFIG SET"`
+
+	Temporary bool `json:"temporary,omitempty" doc:"Do not keep the options with CONFIG REWRITE"`
 }
 
 func (c *Controller) membershipAPI(api huma.API) {
@@ -107,13 +109,13 @@ func (c *Controller) emptyNode(
 }
 
 func (c *Controller) addNode(ctx context.Context, in *struct {
-	Once
+	Start
 	Body NewNode
 }) (*Accepted, error) {
 	spec := journal.Spec{Kind: journal.AddNode, Address: in.Body.Address}
 	sum := digest("add-node", in.Body)
 	if c.repeats(in.Key) {
-		return accepted(c.accept(ctx, spec, in.Key, sum))
+		return c.repeated(in.Key, sum)
 	}
 	seen, err := c.queryCluster(ctx)
 	if err != nil {
@@ -141,11 +143,11 @@ func (c *Controller) addNode(ctx context.Context, in *struct {
 		return nil, newProblem(http.StatusConflict, in.Body.Address+" is in the cluster already, as "+found.ID)
 	}
 	spec.Node, spec.Address, spec.Bus = found.ID, found.Address, found.Bus
-	return accepted(c.accept(ctx, spec, in.Key, sum))
+	return c.start(ctx, seen, spec, in.Start, sum)
 }
 
 func (c *Controller) removeNode(ctx context.Context, in *struct {
-	Once
+	Start
 	ID    string `path:"node_id"`
 	Drain bool   `query:"drain" doc:"Move its slots to the other primaries first"`
 	Lost  bool   `query:"lost" doc:"The node and its keys are lost: remove it anyway, and leave its slots unassigned"`
@@ -156,14 +158,16 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 	}
 	sum := digest("remove-node", in.ID)
 	if c.repeats(in.Key) {
-		return accepted(c.accept(ctx, journal.Spec{Kind: journal.Remove, Node: in.ID}, in.Key, sum))
+		return c.repeated(in.Key, sum)
 	}
 	node, err := findNode(seen, in.ID, http.StatusNotFound)
 	if err != nil {
 		return nil, err
 	}
 	spec := journal.Spec{Kind: journal.Remove, Node: node.ID}
-	if in.Lost && !node.Answers {
+	if node.Answers {
+		spec.Address = node.Address
+	} else if in.Lost {
 		spec.Mode = journal.Lost
 	}
 	if slots := seen.SlotsOf(node.ID); !slots.Empty() && !node.Answers {
@@ -192,11 +196,11 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 				"there is no other primary that could take the slots of "+node.Address)
 		}
 	}
-	return accepted(c.accept(ctx, spec, in.Key, sum))
+	return c.start(ctx, seen, spec, in.Start, sum)
 }
 
 func (c *Controller) failover(ctx context.Context, in *struct {
-	Once
+	Start
 	ID   string `path:"node_id"`
 	Body *Takeover
 }) (*Accepted, error) {
@@ -220,24 +224,24 @@ func (c *Controller) failover(ctx context.Context, in *struct {
 	if in.Body != nil && in.Body.Mode != "planned" {
 		spec.Mode = in.Body.Mode
 	}
-	return accepted(c.accept(ctx, spec, in.Key, digest("failover", []any{in.ID, in.Body})))
+	return c.start(ctx, seen, spec, in.Start, digest("failover", []any{in.ID, in.Body}))
 }
 
 func (c *Controller) formation(ctx context.Context, in *struct {
-	Once
+	Start
 	Body Founding
 }) (*Accepted, error) {
 	spec := journal.Spec{Kind: journal.Formation}
 	sum := digest("formation", in.Body)
 	if c.repeats(in.Key) {
-		return accepted(c.accept(ctx, spec, in.Key, sum))
+		return c.repeated(in.Key, sum)
 	}
 	members, err := c.founders(ctx, in.Body)
 	if err != nil {
 		return nil, err
 	}
 	spec.Members = members
-	return accepted(c.accept(ctx, spec, in.Key, sum))
+	return c.start(ctx, c.nodes.last(), spec, in.Start, sum)
 }
 
 // secretOptions may not be set through the API, because everybody with the role look reads the journal.
@@ -245,7 +249,7 @@ var secretOptions = []string{"requirepass", "masterauth", "primaryauth", "master
 	"tls-key-file-pass", "tls-client-key-file-pass"}
 
 func (c *Controller) rolling(ctx context.Context, in *struct {
-	Once
+	Start
 	Body Round
 }) (*Accepted, error) {
 	if in.Body.Restart == (len(in.Body.Config) > 0) {
@@ -269,6 +273,6 @@ func (c *Controller) rolling(ctx context.Context, in *struct {
 					" has slots but no replica that can take over: they would be unavailable during the restart")
 		}
 	}
-	return accepted(c.accept(ctx, journal.Spec{Kind: journal.Rolling, Config: in.Body.Config}, in.Key,
-		digest("rolling", in.Body)))
+	spec := journal.Spec{Kind: journal.Rolling, Config: in.Body.Config, Temporary: in.Body.Temporary}
+	return c.start(ctx, seen, spec, in.Start, digest("rolling", in.Body))
 }

@@ -34,7 +34,7 @@ type Completion struct {
 func (c *Controller) migrationAPI(api huma.API) {
 	write(api, http.MethodPost, "/cluster/slots/assign", "Assign unassigned slots to a node",
 		func(ctx context.Context, in *struct {
-			Once
+			Start
 			Body Assignment
 		}) (*Accepted, error) {
 			seen, err := c.queryCluster(ctx)
@@ -52,12 +52,12 @@ func (c *Controller) migrationAPI(api huma.API) {
 							seen.Name(seen.Owner[slot]), seen.Owner[slot]))
 				}
 			}
-			return accepted(c.accept(ctx, journal.Spec{Kind: journal.Assign, Moves: moves}, in.Key,
-				digest("assign", in.Body)))
+			return c.start(ctx, seen, journal.Spec{Kind: journal.Assign, Moves: moves}, in.Start,
+				digest("assign", in.Body))
 		})
 	write(api, http.MethodPost, "/cluster/migration/start", "Migrate slots with their keys",
 		func(ctx context.Context, in *struct {
-			Once
+			Start
 			Body Migration
 		}) (*Accepted, error) {
 			seen, err := c.queryCluster(ctx)
@@ -79,16 +79,10 @@ func (c *Controller) migrationAPI(api huma.API) {
 			}
 			spec := journal.Spec{Kind: journal.Migrate, Moves: moves, KeysPerSecond: in.Body.KeysPerSecond,
 				Hold: in.Body.Hold}
-			return accepted(c.accept(ctx, spec, in.Key, digest("migrate", in.Body)))
+			return c.start(ctx, seen, spec, in.Start, digest("migrate", in.Body))
 		})
 	write(api, http.MethodPost, "/cluster/migration/complete", "Hand held slots over to their new owner", c.complete)
 	get(api, "/cluster/migration/{slot}", "Get the progress of a migrating slot", c.slotProgress)
-}
-
-// repeats reports whether the Idempotency-Key was used before. The cluster may then be as the request wants it already.
-func (c *Controller) repeats(key string) (seen bool) {
-	c.agreement.read(func(j *journal.Journal) { _, seen = j.Keys[key] })
-	return key != "" && seen
 }
 
 // readMoves checks the moves of a request against the cluster.
@@ -211,13 +205,12 @@ func (c *Controller) slotProgress(ctx context.Context, in *struct {
 		if side.node == "" || side.keys == &answer.TotalKeys && answer.Source == answer.Target {
 			continue
 		}
-		replies, err := c.nodes.sendCommands(ctx, side.node,
-			[][]string{{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(in.Slot)}})
+		keys, err := c.keysIn(ctx, side.node, topology.SlotsOf(in.Slot))
 		if err != nil {
 			answer.LastError = seen.Name(side.node) + " did not return its number of keys: " + err.Error()
 			continue
 		}
-		*side.keys = replies[0].Number
+		*side.keys = keys[in.Slot]
 	}
 	answer.TotalKeys += answer.KeysMigrated
 	return &Body[SlotProgress]{answer}, nil

@@ -1,13 +1,14 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,7 +21,7 @@ import (
 
 const (
 	lookTimeout    = 2 * time.Second  // for a node to answer queries
-	commandTimeout = 20 * time.Second // for a node to carry out commands; longer than a MIGRATE may take
+	commandTimeout = 20 * time.Second // for a node to carry out commands, unless their step has a timeout
 	apartAtOnce    = 2                // commands in flight to one node, each on its own connection
 	buffer         = 8 << 10          // bytes per connection and direction; each node has at least one
 )
@@ -37,8 +38,8 @@ type nodes struct {
 	seeds []string
 
 	mu      sync.Mutex
-	clients map[string]*redis.Client // by address
-	via     map[string]string        // by node id: the address where it last answered
+	clients map[endpoint]*redis.Client
+	via     map[string]string // by node id: the address where it last answered
 	seen    *topology.Cluster
 	merged  []*topology.View // the views that seen was merged from
 
@@ -47,25 +48,29 @@ type nodes struct {
 }
 
 func newNodes(seeds []string, login Credentials) *nodes {
-	return &nodes{login: login, seeds: seeds, clients: map[string]*redis.Client{}, via: map[string]string{},
+	return &nodes{login: login, seeds: seeds, clients: map[endpoint]*redis.Client{}, via: map[string]string{},
 		seen: topology.Merge(nil), reader: topology.NewReader(maphash.MakeSeed())}
 }
 
-// client returns the client for an address.
-func (n *nodes) client(address string) *redis.Client {
+// endpoint is a database of a node.
+type endpoint struct {
+	address  string
+	database int
+}
+
+func (n *nodes) client(at endpoint) *redis.Client {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.clients[address] == nil {
-		n.clients[address] = redis.NewClient(&redis.Options{
-			Addr: address, Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
-			Protocol: 2, DisableIdentity: true, MaxRetries: -1, // operations decide what is retried
-			DialTimeout: lookTimeout, ReadTimeout: commandTimeout,
-			WriteTimeout: lookTimeout, ContextTimeoutEnabled: true,
+	if n.clients[at] == nil {
+		n.clients[at] = redis.NewClient(&redis.Options{
+			Addr: at.address, DB: at.database, Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
+			Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1, // operations decide what is retried
+			DialTimeout: lookTimeout, ReadTimeout: time.Hour, ContextTimeoutEnabled: true, // each context has a timeout
 			PoolSize: 32, MaxIdleConns: 4, ReadBufferSize: buffer, WriteBufferSize: buffer,
 			PipelineReadBufferSize: buffer, PipelineWriteBufferSize: buffer,
 		})
 	}
-	return n.clients[address]
+	return n.clients[at]
 }
 
 func (n *nodes) close() {
@@ -85,63 +90,68 @@ func (n *nodes) last() *topology.Cluster {
 
 // sendCommands sends commands to a node of the cluster, given by id or address.
 func (n *nodes) sendCommands(ctx context.Context, node string, commands [][]string) ([]work.Reply, error) {
-	address := node
-	n.mu.Lock()
-	if via := n.via[node]; via != "" {
-		address = via
-	} else if member := n.seen.Node(node); member != nil {
-		address = member.Address
-	}
-	n.mu.Unlock()
-	if !isComplete(address) {
-		return nil, fmt.Errorf("the address of %s is unknown", node)
-	}
-	if len(commands) > 1 && commands[0][0] == "MIGRATE" {
-		return n.sendOneByOne(ctx, address, commands)
-	}
-	return n.send(ctx, address, commands)
+	return n.do(ctx, &work.Step{Node: node, Commands: commands})
 }
 
-// sendOneByOne sends each command on its own, over a few connections. A node executes a whole pipeline before it serves
-// other clients; separate commands let clients in between, and several connections keep the node busy. After a MIGRATE
-// that failed to connect it sends nothing more, since the node serves nobody while it tries.
-func (n *nodes) sendOneByOne(ctx context.Context, address string, commands [][]string) ([]work.Reply, error) {
-	replies := make([]work.Reply, len(commands))
+// do sends the commands of a step.
+func (n *nodes) do(ctx context.Context, step *work.Step) ([]work.Reply, error) {
+	at := endpoint{address: step.Node, database: step.Database}
+	n.mu.Lock()
+	if via := n.via[step.Node]; via != "" {
+		at.address = via
+	} else if member := n.seen.Node(step.Node); member != nil {
+		at.address = member.Address
+	}
+	n.mu.Unlock()
+	timeout := cmp.Or(step.Timeout, commandTimeout)
+	switch {
+	case !isComplete(at.address):
+		return nil, fmt.Errorf("the address of %s is unknown", step.Node)
+	case !step.Before.IsZero() && time.Now().After(step.Before):
+		return nil, errors.New("the controller was too slow to send this safely")
+	case step.Apart > 0 && len(step.Commands) > step.Apart:
+		return n.sendApart(ctx, at, timeout, step.Commands, step.Apart)
+	}
+	return n.sendTo(ctx, at, timeout, step.Commands)
+}
+
+// sendApart sends short pipelines over a few connections. A node executes a whole pipeline before it serves other
+// clients; short ones let clients in between, and several connections keep the node busy.
+func (n *nodes) sendApart(
+	ctx context.Context, at endpoint, timeout time.Duration, commands [][]string, length int,
+) ([]work.Reply, error) {
+	replies := slices.Repeat([]work.Reply{{Err: work.NotSent}}, len(commands))
 	failures := make([]error, apartAtOnce)
-	var next atomic.Int64
-	var broken atomic.Value // the reply that ended the sending, a work.Reply
+	var sent atomic.Int64
 	var all sync.WaitGroup
 	for connection := range failures {
 		all.Go(func() {
-			for i := int(next.Add(1)) - 1; i < len(commands); i = int(next.Add(1)) - 1 {
-				reply, err := n.send(ctx, address, commands[i:i+1])
-				if err != nil {
+			for end := int(sent.Add(int64(length))); end <= len(commands); end = int(sent.Add(int64(length))) {
+				some, err := n.sendTo(ctx, at, timeout, commands[end-length:end])
+				copy(replies[end-length:], some)
+				if err != nil || slices.ContainsFunc(some, func(r work.Reply) bool { return r.Err != "" }) {
 					failures[connection] = err
-					next.Store(int64(len(commands))) // stops the other connections
-					return
-				}
-				replies[i] = reply[0]
-				if strings.HasPrefix(reply[0].Err, "IOERR") {
-					broken.Store(reply[0])
-					next.Store(int64(len(commands)))
+					sent.Store(int64(len(commands))) // stops all connections
 				}
 			}
 		})
 	}
 	all.Wait()
-	if same, some := broken.Load().(work.Reply); some {
-		for i := range replies {
-			if replies[i].Err == "" && replies[i].Text == "" {
-				replies[i] = same
-			}
-		}
-	}
-	return replies, errors.Join(failures...)
+	return replies, cmp.Or(failures...)
 }
 
-// send sends commands as one pipeline. After an error some of them may have been carried out.
+// send sends commands to the node at an address.
 func (n *nodes) send(ctx context.Context, address string, commands [][]string) ([]work.Reply, error) {
-	pipeline := n.client(address).Pipeline()
+	return n.sendTo(ctx, endpoint{address: address}, commandTimeout, commands)
+}
+
+// sendTo sends commands as one pipeline. After an error some of them may have been carried out.
+func (n *nodes) sendTo(
+	ctx context.Context, at endpoint, timeout time.Duration, commands [][]string,
+) ([]work.Reply, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	pipeline := n.client(at).Pipeline()
 	for _, command := range commands {
 		pipeline.Do(ctx, n.arguments(command)...)
 	}
@@ -156,6 +166,11 @@ func (n *nodes) send(ctx context.Context, address string, commands [][]string) (
 	}
 	if err != nil && !isReply(err) {
 		return nil, err
+	}
+	if err != nil && !errors.Is(err, redis.Nil) &&
+		!slices.ContainsFunc(replies, func(r work.Reply) bool { return r.Err != "" }) {
+		// The node has refused the login or the database, so nothing was sent.
+		return slices.Repeat([]work.Reply{{Err: err.Error()}}, len(commands)), nil
 	}
 	return replies, nil
 }

@@ -44,13 +44,19 @@ func (c *Controller) operationsAPI(api huma.API) {
 	}{
 		{"cancel", "Cancel an operation after the slots in progress", journal.Cancelling},
 		{"pause", "Pause an operation after the slots in progress", journal.Paused},
-		{"resume", "Resume a paused or failed operation", journal.Running},
 	} {
 		write(api, http.MethodPost, "/operations/{id}/"+ask.verb, ask.summary,
 			func(ctx context.Context, in *OperationPath) (*Accepted, error) {
-				return c.ask(ctx, in.ID, ask.state)
+				return c.ask(ctx, in.ID, journal.Ask{State: ask.state})
 			})
 	}
+	write(api, http.MethodPost, "/operations/{id}/resume", "Resume a paused or failed operation",
+		func(ctx context.Context, in *struct {
+			OperationPath
+			Force bool `query:"force" doc:"Go on in spite of the target's maxmemory and the size of keys"`
+		}) (*Accepted, error) {
+			return c.ask(ctx, in.ID, journal.Ask{State: journal.Running, Force: in.Force})
+		})
 	write(api, http.MethodPost, "/operations/{id}/rollback",
 		"Move the slots of an operation back, as a new operation", c.rollback)
 }
@@ -63,11 +69,11 @@ func (c *Controller) find(id string) (*journal.Operation, error) {
 	return op, nil
 }
 
-func (c *Controller) ask(ctx context.Context, id string, state journal.State) (*Accepted, error) {
+func (c *Controller) ask(ctx context.Context, id string, ask journal.Ask) (*Accepted, error) {
 	if _, err := c.find(id); err != nil {
 		return nil, err
 	}
-	op, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Operation: id, Ask: &journal.Ask{State: state}})
+	op, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Operation: id, Ask: &ask})
 	if err != nil {
 		return nil, problemOf(err)
 	}
@@ -78,7 +84,7 @@ func (c *Controller) ask(ctx context.Context, id string, state journal.State) (*
 // on two nodes can only go forward; the leader moves the slots back when it has ended.
 func (c *Controller) rollback(ctx context.Context, in *struct {
 	OperationPath
-	Once
+	Start
 }) (*Accepted, error) {
 	op, err := c.find(in.ID)
 	if err != nil {
@@ -88,11 +94,14 @@ func (c *Controller) rollback(ctx context.Context, in *struct {
 		return nil, newProblem(http.StatusConflict,
 			"operation "+op.ID+" is not a migration: only migrations can be rolled back")
 	}
-	if !op.State.Ended() {
+	if !op.State.Ended() && in.DryRun {
+		return nil, newProblem(http.StatusConflict,
+			"operation "+op.ID+" has not ended, so what would move back is not known yet")
+	} else if !op.State.Ended() {
 		yes := true
 		op, err := c.agreement.commit(ctx,
 			journal.Entry{By: actor(ctx), Operation: op.ID,
-				Ask: &journal.Ask{State: journal.Cancelling, TakeBack: &yes}})
+				Ask: &journal.Ask{State: journal.Cancelling, TakeBack: &yes, Force: in.Force}})
 		if err != nil {
 			return nil, problemOf(err)
 		}
@@ -106,13 +115,13 @@ func (c *Controller) rollback(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, newProblem(http.StatusConflict, err.Error())
 	}
-	return accepted(c.accept(ctx, spec, in.Key, digest("rollback", op.ID)))
+	return c.start(ctx, seen, spec, in.Start, digest("rollback", op.ID))
 }
 
 // reverse is the operation that undoes another one. A primary that gave its last slot away has become a replica, and
 // must be made a primary again first.
 func reverse(seen *topology.Cluster, op *journal.Operation) (journal.Spec, error) {
-	spec := journal.Spec{Kind: journal.Migrate, RollbackOf: op.ID, KeysPerSecond: op.KeysPerSecond}
+	spec := journal.Spec{Kind: journal.Migrate, RollbackOf: op.ID, KeysPerSecond: op.KeysPerSecond, Force: op.Force}
 	for _, moved := range op.Moved {
 		away := topology.Slots{}
 		for slot := range moved.Slots.All() {

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/plan"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
+	"github.com/clusterspec/clusterspec/reference/control/work"
 )
 
 // mostWeight is the largest weight: beside a weight of 1 it gets every slot.
@@ -33,6 +34,8 @@ type Plan struct {
 	Created time.Time  `json:"created"`
 	Slots   int        `json:"slots" doc:"Number of slots that move"`
 	Moves   []PlanMove `json:"moves"`
+
+	Risks []journal.Risk `json:"risks,omitempty" doc:"Why applying it needs force, as of its creation"`
 }
 
 // PlanMove is slots that move from one node to another.
@@ -64,7 +67,7 @@ func (c *Controller) plansAPI(api huma.API) {
 	write(api, http.MethodPost, "/cluster/plans/{id}/apply",
 		"Apply a plan, unless the topology has changed since", func(ctx context.Context, in *struct {
 			OperationPath
-			Once
+			Start
 			Match string `header:"If-Match" doc:"ETag of the plan"`
 		}) (*Accepted, error) {
 			found := c.findPlan(in.ID)
@@ -75,7 +78,7 @@ func (c *Controller) plansAPI(api huma.API) {
 			spec := journal.Spec{Kind: journal.Migrate, Moves: found.Moves}
 			sum := digest("apply", in.ID)
 			if c.repeats(in.Key) {
-				return accepted(c.accept(ctx, spec, in.Key, sum))
+				return c.repeated(in.Key, sum)
 			}
 			seen, err := c.queryCluster(ctx)
 			if err != nil {
@@ -91,7 +94,7 @@ func (c *Controller) plansAPI(api huma.API) {
 				return nil, newProblem(http.StatusConflict,
 					"this plan moves nothing: the slots are already distributed this way")
 			}
-			return accepted(c.accept(ctx, spec, in.Key, sum))
+			return c.start(ctx, seen, spec, in.Start, sum)
 		})
 }
 
@@ -101,7 +104,7 @@ func (c *Controller) findPlan(id string) (found *journal.Plan) {
 }
 
 func planAnswer(seen *topology.Cluster, p *journal.Plan) *PlanAnswer {
-	view := Plan{ID: p.ID, Tag: p.Tag, Created: p.Created, Moves: []PlanMove{}}
+	view := Plan{ID: p.ID, Tag: p.Tag, Created: p.Created, Moves: []PlanMove{}, Risks: p.Risks}
 	for _, move := range p.Moves {
 		view.Moves = append(view.Moves, PlanMove{Slots: move.Slots.String(), From: move.From, To: move.To})
 		view.Slots += move.Slots.Count()
@@ -161,6 +164,11 @@ func (c *Controller) makePlan(ctx context.Context, in *struct{ Body Wish }) (*Pl
 	now := time.Now().UTC()
 	made := &journal.Plan{ID: "plan-" + strconv.FormatInt(now.UnixNano(), 36), Tag: seen.Tag(), Created: now,
 		Moves: movesOf(seen, moves)}
+	found, err := c.examine(ctx, seen, journal.Spec{Kind: journal.Migrate, Moves: made.Moves})
+	if err != nil {
+		return nil, err
+	}
+	made.Risks = found.Risks
 	if _, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Plan: made}); err != nil {
 		return nil, problemOf(err)
 	}
@@ -207,26 +215,43 @@ func (c *Controller) cost(
 			}
 			continue
 		}
-		var commands [][]string
-		for slot := range slots.All() {
-			commands = append(commands, []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot)})
-		}
-		replies, err := c.nodes.sendCommands(ctx, primary.ID, commands)
-		if err != nil {
-			return nil, newProblem(http.StatusServiceUnavailable,
-				fmt.Sprintf("%s did not return the number of keys in its slots: %v", primary.Address, err))
-		}
 		each := 1.0
 		if of == "memory" && primary.Stats.Keys > 0 {
 			each = float64(primary.Stats.Memory) / float64(primary.Stats.Keys)
 		}
-		i := 0
-		for slot := range slots.All() {
-			cost[slot] = each * float64(replies[i].Number)
-			i++
+		keys, err := c.keysIn(ctx, primary.ID, slots)
+		if err != nil {
+			return nil, newProblem(http.StatusServiceUnavailable,
+				fmt.Sprintf("%s did not return the number of keys in its slots: %v", primary.Address, err))
+		}
+		for slot, count := range keys {
+			cost[slot] = each * float64(count)
 		}
 	}
 	return cost, nil
+}
+
+// keysIn counts the keys of slots on a node, in all databases.
+func (c *Controller) keysIn(ctx context.Context, node string, slots topology.Slots) (map[int]int64, error) {
+	info, err := c.nodes.sendCommands(ctx, node, [][]string{{"INFO", "keyspace"}})
+	if err != nil {
+		return nil, err
+	}
+	keys := map[int]int64{}
+	for _, database := range topology.Databases(info[0].Text) {
+		step := &work.Step{Node: node, Database: database}
+		for slot := range slots.All() {
+			step.Commands = append(step.Commands, []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot)})
+		}
+		replies, err := c.nodes.do(ctx, step)
+		if err != nil {
+			return nil, err
+		}
+		for i, slot := range slices.Collect(slots.All()) {
+			keys[slot] += replies[i].Number
+		}
+	}
+	return keys, nil
 }
 
 // loadOf reads CLUSTER SLOT-STATS: for each slot, names and figures in turn.

@@ -17,6 +17,7 @@ type runner struct {
 	agreement *agreement
 	nodes     *nodes
 	lanes     chan struct{}
+	alone     sync.Mutex // for work.Step.Alone
 	defect    work.Defect
 
 	mu      sync.Mutex
@@ -103,17 +104,21 @@ func (r *runner) do(ctx context.Context, id string, step *work.Step) (err error)
 	case step.Record != nil:
 		_, err = r.agreement.commit(ctx, *step.Record)
 	case step.Commands != nil:
-		step.Replies, err = r.nodes.sendCommands(ctx, step.Node, step.Commands)
+		step.Replies, err = r.nodes.do(ctx, step)
 	case step.Lanes != nil:
-		r.side(ctx, id, step.Lanes)
+		r.runParallel(ctx, id, step.Lanes)
+	case step.Alone != nil:
+		r.alone.Lock()
+		defer r.alone.Unlock()
+		r.follow(ctx, id, step.Alone)
 	default:
 		r.pause(ctx, id, step.Wait)
 	}
 	return err
 }
 
-// side runs the courses of several pairs of nodes at the same time.
-func (r *runner) side(ctx context.Context, id string, courses []work.Course) {
+// runParallel runs the courses of several pairs of nodes at the same time.
+func (r *runner) runParallel(ctx context.Context, id string, courses []work.Course) {
 	var all sync.WaitGroup
 	for _, course := range courses {
 		all.Go(func() {

@@ -212,12 +212,11 @@ func (c *Controller) queryCluster(ctx context.Context) (*topology.Cluster, error
 }
 
 // accept commits a new operation.
-func (c *Controller) accept(ctx context.Context, spec journal.Spec, key, digest string) (*journal.Operation, error) {
+func (c *Controller) accept(ctx context.Context, accept journal.Accept) (*journal.Operation, error) {
 	if c.config.Defect == work.EffectBeforeIntent {
-		c.startEarly(ctx, &spec)
+		c.startEarly(ctx, &accept.Spec)
 	}
-	op, err := c.agreement.commit(ctx,
-		journal.Entry{By: actor(ctx), Accept: &journal.Accept{Spec: spec, Key: key, Digest: digest}})
+	op, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Accept: &accept})
 	if err != nil {
 		return nil, problemOf(err)
 	}

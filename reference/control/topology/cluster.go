@@ -27,7 +27,7 @@ type Member struct {
 
 // Stats are figures from a node's INFO.
 type Stats struct {
-	Keys      int64
+	Keys      int64 // in all databases
 	Memory    int64
 	Commands  int64 // per second
 	Offset    int64 // replication offset
@@ -35,6 +35,12 @@ type Stats struct {
 	Version   string
 	Run       string // run id, which changes at each restart
 	MaxMemory int64
+
+	Evicted    int64 // keys since the start
+	Replicas   int64 // connected ones
+	Libraries  int64 // of functions
+	AppendOnly bool
+	Reference  bool // it is clusterspec's reference, whose version is that of the Redis it replies like
 }
 
 // OpenSlot is a migrating or importing slot, as one of the two nodes reports it.

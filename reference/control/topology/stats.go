@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,15 +35,40 @@ func ParseStats(info string) Stats {
 			stats.Version = "valkey " + value
 		case "run_id":
 			stats.Run = value
-		case "db0":
-			for pair := range strings.SplitSeq(value, ",") {
-				if keys, found := strings.CutPrefix(pair, "keys="); found {
-					stats.Keys, _ = strconv.ParseInt(keys, 10, 64)
-				}
-			}
+		case "server_name":
+			stats.Reference = value == "clusterspec"
+		case "evicted_keys":
+			stats.Evicted = number()
+		case "connected_slaves":
+			stats.Replicas = number()
+		case "number_of_libraries":
+			stats.Libraries = number()
+		case "aof_enabled":
+			stats.AppendOnly = value == "1"
+		default:
+			_, keys := parseDatabase(line)
+			stats.Keys += keys
 		}
 	}
 	return stats
+}
+
+// Databases returns the numbers of the databases that have keys, from an INFO reply with the section keyspace.
+func Databases(info string) (numbers []int) {
+	for line := range strings.Lines(info) {
+		if number, keys := parseDatabase(line); keys > 0 {
+			numbers = append(numbers, number)
+		}
+	}
+	return numbers
+}
+
+// parseDatabase reads a line such as "db0:keys=12,expires=0". Other lines have no keys.
+func parseDatabase(line string) (number int, keys int64) {
+	if strings.HasPrefix(line, "db") {
+		_, _ = fmt.Sscanf(line, "db%d:keys=%d", &number, &keys)
+	}
+	return number, keys
 }
 
 // Silent is the last known cluster while no node answers, with the reasons.

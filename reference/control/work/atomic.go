@@ -13,6 +13,8 @@ import (
 const (
 	atomicSlotsMax  = 1024                  // slots of one request
 	atomicPollEvery = 20 * time.Millisecond // between two looks at the migration; doubles each time
+	// atomicCancelAfter is how long a migration may go on after the operation was cancelled.
+	atomicCancelAfter = 5 * time.Second
 )
 
 // atomicCommands are a server family's commands for atomic slot migration. Both nodes must support them.
@@ -20,7 +22,8 @@ type atomicCommands struct {
 	list     []string // lists migrations; an error reply means that the commands are not supported
 	atTarget bool     // the target starts and cancels migrations, not the source
 	begin    func(ranges []string, target string) []string
-	cancel   []string // stops the server from retrying a failed migration; nil: it does not retry
+	cancel   []string // stops all migrations of the node
+	retries  bool     // the server repeats a failed migration until it is cancelled
 	slots    string   // what precedes the slots in the list
 	after    string   // what follows the state in the list
 }
@@ -30,111 +33,103 @@ type atomicCommands struct {
 var atomicFamilies = []atomicCommands{
 	{
 		list: []string{"CLUSTER", "GETSLOTMIGRATIONS"}, slots: "slot_ranges ", after: " message ",
+		cancel: []string{"CLUSTER", "CANCELSLOTMIGRATIONS"},
 		begin: func(ranges []string, target string) []string {
 			return append(append([]string{"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"}, ranges...), "NODE", target)
 		},
 	},
 	{
 		list: []string{"CLUSTER", "MIGRATION", "STATUS", "ALL"}, slots: "slots ", after: " last_error ",
-		atTarget: true, cancel: []string{"CLUSTER", "MIGRATION", "CANCEL", "ALL"},
+		atTarget: true, retries: true, cancel: []string{"CLUSTER", "MIGRATION", "CANCEL", "ALL"},
 		begin: func(ranges []string, _ string) []string {
 			return append([]string{"CLUSTER", "MIGRATION", "IMPORT"}, ranges...)
 		},
 	},
 }
 
-// move migrates the slots of a lane, atomically if both nodes support it.
-func (w *worker) move(l *lane) error {
-	d, err := w.atomicSupport(l)
-	if err != nil {
-		return err
-	}
-	if d != nil {
-		if refused, err := w.moveAtomically(l, d); !refused {
-			return err
-		}
-	}
-	return w.moveByKey(l)
-}
-
-// atomicSupport returns the commands that both nodes of a lane support, or nil. Slots that are held, throttled or open
-// already are migrated key by key. So is everything of a controller with a defect, because the defects are in that
-// code.
-func (w *worker) atomicSupport(l *lane) (*atomicCommands, error) {
-	if w.op.Hold || w.op.KeysPerSecond > 0 || w.halted() || l.from == nil || !l.claimed.Empty() || l.isOpen() ||
-		w.defect != "" {
+// atomicSupport returns the commands that two nodes both support, or nil. Slots that are held or throttled are migrated
+// key by key, and so are all while either node has an open slot: servers refuse atomic migration then. So is everything
+// of a controller with a defect, because the defects are in that code.
+func (w *worker) atomicSupport(from, to *topology.Member) (*atomicCommands, error) {
+	if w.op.Hold || w.op.KeysPerSecond > 0 || w.defect != "" ||
+		len(from.Migrating)+len(from.Importing)+len(to.Migrating)+len(to.Importing) > 0 {
 		return nil, nil
 	}
-	supported := make([]bool, len(atomicFamilies))
-	for i := range supported {
-		supported[i] = true
+	var questions [][]string
+	for _, d := range atomicFamilies {
+		questions = append(questions, d.list)
 	}
-	for _, node := range []*topology.Member{l.from, l.to} {
-		var questions [][]string
-		for _, d := range atomicFamilies {
-			questions = append(questions, d.list)
-		}
-		replies, err := w.ask(node.ID, node.Address, questions...)
-		if err != nil {
-			return nil, err
-		}
-		for i, reply := range replies {
-			supported[i] = supported[i] && reply.Err == ""
-		}
+	source, err := w.ask(from.ID, from.Address, questions...)
+	if err != nil {
+		return nil, err
 	}
-	if i := slices.Index(supported, true); i >= 0 {
-		return &atomicFamilies[i], nil
+	target, err := w.ask(to.ID, to.Address, questions...)
+	if err != nil {
+		return nil, err
+	}
+	for i := range atomicFamilies {
+		if source[i].Err == "" && target[i].Err == "" {
+			return &atomicFamilies[i], nil
+		}
 	}
 	return nil, nil
 }
 
-// isOpen reports whether either node has open slots: servers refuse atomic migration until those are closed.
-func (l *lane) isOpen() bool {
-	return len(l.from.Migrating)+len(l.from.Importing)+len(l.to.Migrating)+len(l.to.Importing) > 0
-}
-
-// moveAtomically has the nodes migrate slots by themselves. If they refuse to start, the remaining slots are migrated
-// key by key.
-func (w *worker) moveAtomically(l *lane, d *atomicCommands) (refused bool, err error) {
+// moveAtomically has the nodes migrate slots by themselves. What they refuse or fail to migrate stays in the lane, and
+// moves key by key: MIGRATE logs in as the controller, so it also works where the nodes have no password for each other.
+func (w *worker) moveAtomically(l *lane) error {
+	if l.byKey || w.halted() || !l.claimed.Empty() {
+		return nil
+	}
+	d, err := w.atomicSupport(l.from, l.to)
+	if d == nil {
+		return err
+	}
 	asked := l.from
 	if d.atTarget {
 		asked = l.to
 	}
 	for !l.slots.Empty() && !w.halted() {
-		var some topology.Slots
-		for slot := range l.slots.All() {
-			if some.Count() < atomicSlotsMax {
-				some.Add(slot)
-			}
-		}
-		counts, err := w.sendCommands(l.from, forEach(some, "CLUSTER", "COUNTKEYSINSLOT")...)
-		if err != nil {
-			return false, err
-		}
+		some := first(l.slots, atomicSlotsMax)
 		progress := &journal.Progress{Moved: &journal.Moved{Slots: some, From: l.from.ID, To: l.to.ID}}
-		for _, count := range counts {
-			progress.Keys += count.Number
+		if progress.Keys, _, err = w.countKeys(l.from, some); err != nil {
+			return err
+		}
+		if err := w.checkRoomFor(l, some); err != nil {
+			return err
 		}
 		began := w.now
 		replies, err := w.ask(asked.ID, asked.Address, d.begin(bounds(some), l.to.ID))
 		switch {
 		case err != nil:
-			return false, err
-		case strings.Contains(replies[0].Err, "in progress"): // Redis migrates the slots of one request at a time
-			return false, fmt.Errorf("%s is still migrating other slots: %s", asked.Address, replies[0].Err)
+			return err
+		case containsAny(replies[0].Err, "in progress", "already"): // Redis migrates one request at a time
+			return fmt.Errorf("%s is still migrating slots: %s", asked.Address, replies[0].Err)
 		case replies[0].Err != "":
-			return true, nil
+			return nil
 		}
 		if err := w.awaitSlots(l, d, asked, some); err != nil {
-			return false, err
+			return err
 		}
 		progress.Busy = w.now.Sub(began)
 		if err := w.record(journal.Entry{Progress: progress}); err != nil {
-			return false, err
+			return err
 		}
 		l.slots = l.slots.Without(some)
 	}
-	return false, nil
+	return nil
+}
+
+// checkRoomFor returns an error unless whole slots fit into the target.
+func (w *worker) checkRoomFor(l *lane, slots topology.Slots) error {
+	if err := w.checkRoom(l); err != nil || l.maxMemory == 0 || w.op.Force {
+		return err
+	}
+	found, err := w.weighSlots(l.from, slots, sampledKeys)
+	if err == nil && found.bytes > 0 && found.need() > l.free {
+		return &noRoom{node: l.to.Address, need: found.need(), free: l.free}
+	}
+	return err
 }
 
 // bounds lists the first and the last slot of each range.
@@ -156,6 +151,7 @@ func (w *worker) awaitSlots(l *lane, d *atomicCommands, asked *topology.Member, 
 	for pair := range slices.Chunk(bounds(some), 2) {
 		named += pair[0] + "-" + pair[1] + " " // a single slot is a range too
 	}
+	wanted := w.now // the last time at which the operation was not being cancelled
 	for pause := atomicPollEvery; ; pause = min(2*pause, maxRetryWait) {
 		// The list comes first, then the owners: slots that arrive in between are not missed.
 		replies, err := w.sendCommands(asked, d.list)
@@ -166,7 +162,8 @@ func (w *worker) awaitSlots(l *lane, d *atomicCommands, asked *topology.Member, 
 		if err != nil {
 			return err
 		}
-		if target := seen.Node(l.to.ID); target != nil && some.Without(target.Slots).Empty() {
+		source, target := seen.Node(l.from.ID), seen.Node(l.to.ID)
+		if target != nil && some.Without(target.Slots).Empty() {
 			return nil
 		}
 		i := slices.IndexFunc(replies[0].List, func(entry string) bool { return strings.Contains(entry, named) })
@@ -175,8 +172,15 @@ func (w *worker) awaitSlots(l *lane, d *atomicCommands, asked *topology.Member, 
 		}
 		state, reason, _ := strings.Cut(replies[0].List[i], d.after)
 		state = state[strings.LastIndexByte(state, ' ')+1:]
-		if state == "failed" || strings.HasPrefix(state, "cancel") {
-			if d.cancel != nil {
+		if w.op.State != journal.Cancelling {
+			wanted = w.now
+		}
+		failed := state == "failed" || strings.HasPrefix(state, "cancel")
+		replaced := source == nil || target == nil || !source.IsPrimary() || !target.IsPrimary() || target.Failed()
+		overdue := w.now.Sub(wanted) > atomicCancelAfter
+		if failed || replaced || overdue {
+			l.byKey = failed && !replaced
+			if d.retries || overdue {
 				if _, err := w.ask(asked.ID, asked.Address, d.cancel); err != nil {
 					return err
 				}

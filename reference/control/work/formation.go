@@ -1,12 +1,11 @@
 package work
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
-	"strings"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
-	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
 // form creates a cluster from nodes that have not met: config epochs and slots first, then CLUSTER MEET, then replicas.
@@ -74,19 +73,10 @@ func (w *worker) form() (done bool, err error) {
 	if err := agreed(seen, w.op.Slots()); err != nil {
 		return false, err
 	}
-	return true, w.serving(seen)
-}
-
-// serving returns an error unless cluster_state is ok on every node. New primaries take a moment to get there.
-func (w *worker) serving(seen *topology.Cluster) error {
 	for _, member := range w.op.Members {
-		replies, err := w.sendCommands(seen.Node(member.ID), []string{"CLUSTER", "INFO"})
-		if err != nil {
-			return err
-		}
-		if !strings.Contains(replies[0].Text, "cluster_state:ok") {
-			return fmt.Errorf("%s does not serve clients yet", member.Address)
+		if ok, err := w.serves(seen.Node(member.ID)); !ok { // new primaries take a moment
+			return false, cmp.Or(err, fmt.Errorf("%s does not serve clients yet", member.Address))
 		}
 	}
-	return nil
+	return true, nil
 }

@@ -81,6 +81,8 @@ func (r *redis) do(n *node, command []string) work.Reply {
 		return r.migrate(n, command)
 	case "PING", "CONFIG":
 		return ok
+	case "INFO":
+		return work.Reply{Text: map[bool]string{true: "role:master", false: "role:slave"}[n.primary == ""]}
 	case "FUNCTION":
 		return work.Reply{}
 	case "SHUTDOWN":
@@ -116,6 +118,12 @@ func (r *redis) do(n *node, command []string) work.Reply {
 		return ok
 	case "INFO":
 		return work.Reply{Text: "cluster_state:ok"}
+	case "NODES":
+		return work.Reply{Text: r.clusterNodes(n)}
+	case "BUMPEPOCH":
+		r.epoch++
+		n.epoch = r.epoch
+		return ok
 	case "MIGRATESLOTS", "GETSLOTMIGRATIONS":
 		if r.whole {
 			return r.moveAtomically(n, command)
@@ -179,6 +187,12 @@ func (r *redis) migrate(n *node, command []string) work.Reply {
 			}
 			if target.owner[slot] != target.id && target.importing[slot] == "" {
 				return refused("Target instance replied with error: MOVED %d", slot)
+			}
+			if target.owner[slot] != target.id && r.find(target.owner[slot]).dead {
+				return refused("Target instance replied with error: CLUSTERDOWN The cluster is down")
+			}
+			if _, twice := target.keys[slot][key]; twice && !slices.Contains(command, "REPLACE") {
+				return refused("Target instance replied with error: BUSYKEY Target key name already exists.")
 			}
 			if target.keys[slot] == nil {
 				target.keys[slot] = map[string]string{}

@@ -2,6 +2,7 @@ package work
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
@@ -19,20 +20,47 @@ func (w *worker) roll() (done bool, err error) {
 	}
 	node := w.next(seen)
 	if node == nil {
-		return true, nil
+		return true, w.noteLeftOut(seen)
 	}
 	if !node.Answers {
 		return false, fmt.Errorf("%s does not answer: start it again, unless a service manager does", node.Address)
 	}
 	if len(w.op.Config) > 0 {
-		for _, name := range sortedKeys(w.op.Config) {
-			if _, err := w.sendCommands(node, []string{"CONFIG", "SET", name, w.op.Config[name]}); err != nil {
-				return false, err
-			}
-		}
-		return false, w.record(journal.Entry{Progress: &journal.Progress{Finished: node.ID}})
+		return false, w.configure(node)
 	}
 	return false, w.restart(seen, node)
+}
+
+// configure sets the options on a node, and has it write them to its configuration file.
+func (w *worker) configure(node *topology.Member) error {
+	for _, name := range slices.Sorted(maps.Keys(w.op.Config)) {
+		if _, err := w.sendCommands(node, []string{"CONFIG", "SET", name, w.op.Config[name]}); err != nil {
+			return err
+		}
+	}
+	if !w.op.Temporary {
+		replies, err := w.ask(node.ID, node.Address, []string{"CONFIG", "REWRITE"})
+		if err == nil && replies[0].Err != "" {
+			err = w.warn("%s loses the change at its next restart, since it refuses CONFIG REWRITE: %s", node.Address,
+				replies[0].Err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return w.record(journal.Entry{Progress: &journal.Progress{Finished: node.ID}})
+}
+
+// noteLeftOut names the failed nodes, which a rolling change does not wait for.
+func (w *worker) noteLeftOut(seen *topology.Cluster) error {
+	for i := range seen.Nodes {
+		if id := seen.Nodes[i].ID; !slices.Contains(w.op.Finished, id) {
+			if err := w.warn("%s has failed, and was left out", seen.Name(id)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // next returns the node that is being restarted, else a replica, else a primary.
@@ -43,7 +71,7 @@ func (w *worker) next(seen *topology.Cluster) *topology.Member {
 	var primary *topology.Member
 	for i := range seen.Nodes {
 		node := &seen.Nodes[i]
-		if slices.Contains(w.op.Finished, node.ID) || node.Failed() || node.Address == "" {
+		if slices.Contains(w.op.Finished, node.ID) || node.Failed() && !node.Answers || node.Address == "" {
 			continue
 		}
 		if !node.IsPrimary() {

@@ -7,9 +7,11 @@
 package work
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +31,14 @@ type Step struct {
 	Record   *journal.Entry // commit this to the journal
 	Wait     time.Duration  // wait, but no longer than until the operation's state changes
 	Lanes    []Course       // run all of these, concurrently if possible
+	Alone    Course         // run this while no other lane or operation runs such a course
+
+	// How Commands are sent.
+	Database int
+	// Apart sends them in pipelines of this length, in any order, and no further one after an error reply.
+	Apart   int
+	Timeout time.Duration // for each pipeline
+	Before  time.Time     // unless zero: fail instead of sending them after this time
 
 	Seen      *topology.Cluster
 	Replies   []Reply
@@ -37,6 +47,12 @@ type Step struct {
 	Took      time.Duration
 	Err       error
 }
+
+// NotSent is the error reply of a command that was left out because of Step.Apart.
+const NotSent = "not sent"
+
+// commandTimeout is how long a node may take for ordinary commands. Valkey waits two seconds for its replicas.
+const commandTimeout = 5 * time.Second
 
 // Reply is what a node answered to one command.
 type Reply struct {
@@ -75,13 +91,15 @@ type worker struct {
 	defect  Defect
 	// trusting implements the defect trustMemoryAfterRestart during the first look.
 	trusting bool
+	// byKey has the targets to which an atomic migration has failed.
+	byKey map[string]bool
 }
 
 // course makes a Course of a function. Its error needs no handling: the function records how the operation ends.
 func course(op *journal.Operation, defect Defect, walk func(*worker) error) Course {
 	return func(yield func(*Step) bool) {
 		trusting := defect == trustMemoryAfterRestart && len(op.Origins) > 0
-		_ = walk(&worker{yield: yield, op: op, defect: defect, trusting: trusting})
+		_ = walk(&worker{yield: yield, op: op, defect: defect, trusting: trusting, byKey: map[string]bool{}})
 	}
 }
 
@@ -109,6 +127,34 @@ func (w *worker) look() (*topology.Cluster, error) {
 
 func (w *worker) wait(d time.Duration) error { return w.do(&Step{Wait: d}) }
 
+// alone runs a function as Step.Alone.
+func (w *worker) alone(walk func(*worker) error) error {
+	failure := errStopped
+	inner := course(w.op, w.defect, func(inner *worker) error {
+		inner.now = w.now
+		failure = walk(inner)
+		return nil
+	})
+	return cmp.Or(w.do(&Step{Alone: inner}), failure)
+}
+
+// warn tells the user what could not be made safe.
+func (w *worker) warn(format string, args ...any) error {
+	return w.note(journal.Note{Warning: fmt.Sprintf(format, args...)})
+}
+
+// alarm is a warning that keeps the operation from being completed until the user has resumed it.
+func (w *worker) alarm(format string, args ...any) error {
+	return w.note(journal.Note{Warning: fmt.Sprintf(format, args...), Alarm: true})
+}
+
+func (w *worker) note(note journal.Note) error {
+	if note.Warning != "" && slices.Contains(w.op.Warnings, note.Warning) {
+		return nil
+	}
+	return w.record(journal.Entry{Note: &note})
+}
+
 func (w *worker) record(entry journal.Entry) error {
 	entry.Operation = w.op.ID
 	return w.do(&Step{Record: &entry})
@@ -116,13 +162,18 @@ func (w *worker) record(entry journal.Entry) error {
 
 // sendCommands sends commands to a node. An error reply is an error.
 func (w *worker) sendCommands(node *topology.Member, commands ...[]string) ([]Reply, error) {
-	replies, err := w.ask(node.ID, node.Address, commands...)
+	return w.send(node, &Step{Commands: commands})
+}
+
+// send is sendCommands for a step that says how to send them.
+func (w *worker) send(node *topology.Member, step *Step) ([]Reply, error) {
+	replies, err := w.askBy(node.ID, node.Address, step)
 	if err != nil {
 		return nil, err
 	}
 	for i, reply := range replies {
 		if reply.Err != "" {
-			return replies, &refusal{node: node.Address, command: commands[i], reply: reply.Err}
+			return replies, &refusal{node: node.Address, command: step.Commands[i], reply: reply.Err}
 		}
 	}
 	return replies, nil
@@ -130,10 +181,15 @@ func (w *worker) sendCommands(node *topology.Member, commands ...[]string) ([]Re
 
 // ask sends commands to a node. Error replies are returned like others.
 func (w *worker) ask(node, name string, commands ...[]string) ([]Reply, error) {
-	if len(commands) == 0 {
+	return w.askBy(node, name, &Step{Commands: commands})
+}
+
+// askBy is ask for a step that says how to send the commands.
+func (w *worker) askBy(node, name string, step *Step) ([]Reply, error) {
+	if len(step.Commands) == 0 {
 		return nil, nil
 	}
-	step := &Step{Node: node, Commands: commands}
+	step.Node, step.Timeout = node, cmp.Or(step.Timeout, commandTimeout)
 	if err := w.do(step); err != nil {
 		if errors.Is(err, errStopped) {
 			return nil, err
@@ -153,50 +209,25 @@ type refusal struct {
 
 func (r *refusal) Error() string {
 	words := r.command[:min(len(r.command), 4)]
-	if r.command[0] == "MIGRATE" {
+	switch r.command[0] {
+	case "MIGRATE":
 		words = r.command[:3]
+	case "FUNCTION":
+		words = r.command[:2]
 	}
 	return fmt.Sprintf("%s refuses %s: %s", r.node, strings.Join(words, " "), r.reply)
 }
 
-// advise returns what the user should do about an error, and whether retrying is useless until then.
-func advise(err error) (advice string, hopeless bool) {
-	text := err.Error()
-	has := func(words ...string) bool {
-		for _, word := range words {
-			if strings.Contains(text, word) {
-				return true
-			}
-		}
-		return false
-	}
-	switch {
-	case has("NOPERM", "NOAUTH", "WRONGPASS"):
-		return "grant this permission to the controller's user on that node (see docs/control.md), then resume the " +
-			"operation", true
-	case has("OOM "):
-		return "the target is out of memory: raise its maxmemory or free some, then resume; or cancel, which does " +
-			"not move slots back", true
-	case has("NOREPLICAS") && has("MIGRATE"):
-		return "the node has too few replicas to accept writes: add some or lower min-replicas-to-write, then " +
-			"resume", true
-	case has("NOREPLICAS"): // Valkey has handed the slot over, but its replicas have not confirmed it
-		return "replicas did not confirm the new slot owner in time: check whether they are connected, then resume",
-			false
-	case has("refuses CONFIG SET") && !has("LOADING"):
-		return "the node rejects this option or its value: start a new operation with a valid one; the nodes in " +
-			"nodes_done have already changed", true
-	case has("CLUSTERDOWN"):
-		return "the nodes serve no keys while slots are unassigned: assign these with POST /cluster/slots/assign, or " +
-			"start their owner again, then resume", false
-	case errors.As(err, new(*stuckKey)):
-		return "the target rejects this key, but accepts others: it may exceed proto-max-bulk-len there, or already " +
-			"exist; correct this or delete the key, then resume. All other slots have moved, and this one is still " +
-			"served", false
-	case has("IOERR"):
-		return "the source cannot send keys to the target: check whether the nodes reach each other, and whether a " +
-			"key is too large to arrive in time, then resume", false
-	}
-	return "check the nodes that the error names, then resume the operation; no data is lost, and open slots are " +
-		"still served", false
+// isDenied reports whether an error reply says that the user lacks a permission, or the node a command.
+func isDenied(reply string) bool {
+	return containsAny(reply, "NOPERM", "NOAUTH", "WRONGPASS") || isUnknown(reply)
+}
+
+// isUnknown reports whether an error reply says that a command does not exist, or has been renamed.
+func isUnknown(reply string) bool {
+	return containsAny(strings.ToLower(reply), "unknown command", "unknown subcommand")
+}
+
+func containsAny(text string, words ...string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
 }

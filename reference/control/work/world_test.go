@@ -205,6 +205,9 @@ func (w *world) advance(c *controller, id string, t *thread) bool {
 			return false
 		}
 		t.step, t.begun = step, w.now
+		if step.Alone != nil {
+			step.Lanes = []work.Course{step.Alone}
+		}
 		for _, lane := range step.Lanes {
 			t.lanes = append(t.lanes, begin(lane))
 		}

@@ -24,6 +24,9 @@ func (t *topic) controllerActions() []step.Sentence {
 			Formerly(`another controller looks after the cluster, and knows nothing of the first`),
 		step.Define(`a controller on a small disk manages the cluster`, t.startOnDisk).
 			Formerly(`a controller on a small disk looks after the cluster`),
+		step.Define(`a controller with a token for each role manages the cluster`, t.startWithTokens),
+		step.Define(`the operator has (?:the token for "(look|change)"|no token)`, t.useToken),
+		step.Define(`a supervisor restarts the nodes that shut down, until the operation ends`, t.supervise),
 		step.Define(`the disk of the controller is full`, func() error { return target.FillDisk(t.disk) }),
 		step.Define(`the disk of the controller has free space again`, func() error { return target.FreeDisk(t.disk) }).
 			Formerly(`the disk of the controller has room again`),
@@ -61,10 +64,11 @@ func (t *topic) asks(method, path, body string) error {
 	if err != nil {
 		return err
 	}
-	if path, err = t.Resolve(strings.ReplaceAll(path, "<operation>", t.operation)); err != nil {
+	ids := strings.NewReplacer("<operation>", t.operation, "<plan>", t.plan)
+	if path, err = t.Resolve(ids.Replace(path)); err != nil {
 		return err
 	}
-	if body, err = t.Resolve(strings.ReplaceAll(body, "<operation>", t.operation)); err != nil {
+	if body, err = t.Resolve(ids.Replace(body)); err != nil {
 		return err
 	}
 	if t.status, t.answer, err = c.ask(t.Ctx, method, path, body); err != nil {
@@ -73,6 +77,8 @@ func (t *topic) asks(method, path, body string) error {
 	var started struct{ ID string }
 	if t.status == http.StatusAccepted && json.Unmarshal(t.answer, &started) == nil {
 		t.remember(c, started.ID)
+	} else if t.status == http.StatusCreated && json.Unmarshal(t.answer, &started) == nil {
+		t.plan = started.ID
 	}
 	return nil
 }
@@ -103,6 +109,7 @@ type operationState struct {
 	SlotsMoved int    `json:"slots_moved"`
 	LastError  string `json:"last_error"`
 	Advice     string
+	Warnings   []string
 	Progress   float64
 	Keys       int `json:"keys_migrated"`
 }
@@ -177,7 +184,8 @@ func (t *topic) operationIs(state, text string) error {
 	if text != "" {
 		want += fmt.Sprintf(" and says %q", text)
 	}
-	return t.Check("", p.State == state && strings.Contains(p.LastError+p.Advice, text), answer, want)
+	said := p.LastError + p.Advice + strings.Join(p.Warnings, "\n")
+	return t.Check("", p.State == state && strings.Contains(said, text), answer, want)
 }
 
 func (t *topic) countsKeys(keys int) error {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -46,6 +47,7 @@ type controllerProcess struct {
 	env     []string
 	dir     string // for its log
 	address string
+	token   string // that requests to it have
 	paused  bool
 	cmd     *exec.Cmd
 	ended   chan struct{} // closed when the process has ended
@@ -140,7 +142,7 @@ func (t *topic) startOnce(dir string, count int, folder func(id string) string) 
 			c.args = append(c.args, values.Replace(arg))
 		}
 		kit := secure.In(t.Ctx)
-		c.args, c.env = append(append(c.args, kit.Flags()...), t.ControllerFlags...), kit.Environment()
+		c.args, c.env = slices.Concat(c.args, kit.Flags(), t.ControllerFlags, t.flags), kit.Environment()
 		t.all = append(t.all, c)
 		if err := c.run(); err != nil {
 			return err
@@ -226,6 +228,9 @@ func (c *controllerProcess) ask(ctx context.Context, method, path, body string) 
 		return 0, nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if c.token != "" {
+		request.Header.Set("Authorization", "Bearer "+c.token)
+	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return 0, nil, err

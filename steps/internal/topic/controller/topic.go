@@ -17,7 +17,9 @@ type topic struct {
 	ports       []*target.Port
 	status      int
 	answer      []byte
-	operation   string // the id of the last one started
+	operation   string   // the id of the last one started
+	plan        string   // the id of the last one made
+	flags       []string // for the controllers that are started next
 	started     []startedOperation
 	maxProgress float64 // the greatest progress of the last operation
 	decreased   string  // the response in which its progress was smaller

@@ -1,0 +1,314 @@
+package work
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// Findings are the result of looking at an operation before it starts.
+type Findings struct {
+	Risks     []journal.Risk
+	Unchecked []string // what the nodes would not tell
+	Err       error    // a node did not answer
+}
+
+// Examine returns the course that looks for the risks of an operation. It changes nothing, and yields only commands.
+func Examine(spec journal.Spec, seen *topology.Cluster, found *Findings) Course {
+	return course(&journal.Operation{Spec: spec}, "", func(w *worker) error {
+		e := &examiner{worker: w, seen: seen, found: found}
+		found.Err = e.examine()
+		return nil
+	})
+}
+
+type examiner struct {
+	*worker
+	seen  *topology.Cluster
+	found *Findings
+}
+
+func (e *examiner) risk(kind, format string, args ...any) {
+	risk := journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...)}
+	if !slices.Contains(e.found.Risks, risk) {
+		e.found.Risks = append(e.found.Risks, risk)
+	}
+}
+
+func (e *examiner) unchecked(what string, node *topology.Member, reply string) {
+	text := fmt.Sprintf("the %s of %s could not be checked: %s", what, node.Address, reply)
+	if !slices.Contains(e.found.Unchecked, text) {
+		e.found.Unchecked = append(e.found.Unchecked, text)
+	}
+}
+
+func (e *examiner) examine() error {
+	switch e.op.Kind {
+	case journal.Migrate:
+		return e.moves()
+	case journal.Assign:
+		return e.assignment()
+	case journal.AddNode:
+		return e.newNode()
+	case journal.Remove:
+		return errors.Join(e.moves(), e.removal())
+	case journal.Failover:
+		return e.takeover()
+	case journal.Rolling:
+		return e.round()
+	}
+	return nil
+}
+
+// Commands are tried with arguments that make them fail. Nodes check names and permissions before that.
+var (
+	trySetSlot  = []string{"CLUSTER", "SETSLOT", "-1", "STABLE"}
+	tryAddSlots = []string{"CLUSTER", "ADDSLOTS", "-1"}
+	tryMeet     = []string{"CLUSTER", "MEET", "-", "-"}
+	tryForget   = []string{"CLUSTER", "FORGET", "-"}
+	tryReset    = []string{"CLUSTER", "RESET", "-"}
+	tryFailover = []string{"CLUSTER", "FAILOVER", "-"}
+	tryReplica  = []string{"CLUSTER", "REPLICATE", "-"}
+	tryConfig   = []string{"CONFIG", "SET", "-", "-"}
+	tryShutdown = []string{"SHUTDOWN", "-"}
+)
+
+// permitted looks for commands that a node lacks, or denies to the controller's user.
+func (e *examiner) permitted(node *topology.Member, tries ...[]string) error {
+	if !node.Answers {
+		return nil
+	}
+	replies, err := e.ask(node.ID, node.Address, tries...)
+	for i, reply := range replies {
+		name := tries[i][0]
+		if name == "CLUSTER" || name == "CONFIG" {
+			name += " " + tries[i][1]
+		}
+		if isUnknown(reply.Err) {
+			e.risk("permission", "%s is renamed or disabled on %s", name, node.Address)
+		} else if isDenied(reply.Err) {
+			e.risk("permission", "%s denies %s to the controller's user: %s", node.Address, name, reply.Err)
+		}
+	}
+	return err
+}
+
+// permittedOnAll is permitted for all nodes.
+func (e *examiner) permittedOnAll(tries ...[]string) error {
+	for i := range e.seen.Nodes {
+		if err := e.permitted(&e.seen.Nodes[i], tries...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// assignment looks for keys that would stay behind on the former owner of unassigned slots.
+func (e *examiner) assignment() error {
+	for _, move := range e.op.Moves {
+		for _, primary := range answering(e.seen) {
+			if primary.ID == move.To {
+				continue
+			}
+			keys, used, err := e.countKeys(primary, move.Slots)
+			if err != nil {
+				return err
+			} else if keys > 0 {
+				e.risk("stray-keys", "%s has %d keys in slots %s, which clients would no longer reach: assign these "+
+					"slots to it", primary.Address, keys, used)
+			}
+		}
+		if err := e.permitted(e.seen.Node(move.To), tryAddSlots); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *examiner) newNode() error {
+	node := &topology.Member{Node: topology.Node{ID: e.op.Address, Address: e.op.Address}, Answers: true}
+	replies, err := e.sendCommands(node, []string{"INFO"})
+	if err != nil {
+		return err
+	}
+	node.Stats = topology.ParseStats(replies[0].Text)
+	if err := e.permittedOnAll(tryMeet); err != nil {
+		return err
+	}
+	primary := e.seen.Node(e.op.ReplicaOf)
+	if primary == nil || !primary.Answers {
+		return nil // a primary without slots is examined when it gets some
+	}
+	e.readable(primary, node)
+	if limit := node.Stats.MaxMemory; limit > 0 && limit < primary.Stats.Memory {
+		e.risk("memory", "%s has a maxmemory of %s, and its primary %s uses %s", node.Address, size(limit),
+			primary.Address, size(primary.Stats.Memory))
+	}
+	return errors.Join(e.permitted(node, tryReplica), e.sameUsers(primary, node))
+}
+
+func (e *examiner) removal() error {
+	node := e.seen.Node(e.op.Node)
+	if primary := e.seen.Node(node.Primary); primary != nil && node.Stats.LinkUp {
+		if err := e.enoughReplicas(primary, "without "+node.Address); err != nil {
+			return err
+		}
+	}
+	return errors.Join(e.permitted(node, tryReset), e.permittedOnAll(tryForget))
+}
+
+// enoughReplicas looks for a primary that refuses writes if it loses a replica.
+func (e *examiner) enoughReplicas(primary *topology.Member, when string) error {
+	if !primary.Answers || primary.Slots.Empty() {
+		return nil
+	}
+	least, err := e.option(primary, "min-replicas-to-write", 0)
+	if least > 0 && least == primary.Stats.Replicas {
+		e.risk("writes", "%s would refuse writes %s: it needs all of its replicas for min-replicas-to-write",
+			primary.Address, when)
+	}
+	return err
+}
+
+func (e *examiner) takeover() error {
+	replica := e.seen.Node(e.op.Node)
+	primary := e.seen.Node(replica.Primary)
+	if primary != nil && primary.Answers && replica.Answers {
+		if len(primary.Migrating)+len(primary.Importing) > 0 && !isValkey(primary) {
+			e.risk("open-slots", "%s has open slots, which %s would not know of", primary.Address, replica.Address)
+		}
+		if err := e.sameUsers(primary, replica); err != nil {
+			return err
+		}
+	}
+	return e.permitted(replica, tryFailover)
+}
+
+func (e *examiner) round() error {
+	if len(e.op.Config) > 0 {
+		e.lowerMaxMemory()
+		return e.permittedOnAll(tryConfig)
+	}
+	for _, primary := range answering(e.seen) {
+		if err := e.enoughReplicas(primary, "while a replica restarts"); err != nil {
+			return err
+		}
+		if len(primary.Migrating)+len(primary.Importing) > 0 {
+			e.risk("open-slots", "%s has open slots: finish their migration first", primary.Address)
+		}
+		for _, replica := range e.seen.Replicas(primary.ID) {
+			if err := e.sameUsers(primary, replica); err != nil {
+				return err
+			}
+		}
+	}
+	return e.permittedOnAll(tryShutdown, tryFailover)
+}
+
+// lowerMaxMemory looks for primaries that use more memory than they are to get.
+func (e *examiner) lowerMaxMemory() {
+	for name, value := range e.op.Config {
+		if limit := parseMemory(value); strings.EqualFold(name, "maxmemory") && limit > 0 {
+			for _, primary := range answering(e.seen) {
+				if primary.Stats.Memory > limit {
+					e.risk("memory", "%s uses %s, and would evict keys or refuse writes with a maxmemory of %s",
+						primary.Address, size(primary.Stats.Memory), size(limit))
+				}
+			}
+		}
+	}
+}
+
+// parseMemory reads an amount such as "2gb"; 0 if it is none.
+func parseMemory(text string) int64 {
+	text = strings.ToLower(text)
+	digits := strings.TrimRight(text, "kmgb")
+	number, _ := strconv.ParseInt(digits, 10, 64)
+	units := map[string]int64{"": 1, "b": 1, "k": 1e3, "kb": 1 << 10, "m": 1e6, "mb": 1 << 20, "g": 1e9, "gb": 1 << 30}
+	return number * units[text[len(digits):]]
+}
+
+// sameUsers looks for users who can log in at one node, but not at the one that is to serve them.
+func (e *examiner) sameUsers(from, to *topology.Member) error {
+	if !to.Answers {
+		return nil
+	}
+	var users [2]map[string][]string // their rules by name
+	for i, node := range []*topology.Member{from, to} {
+		replies, err := e.ask(node.ID, node.Address, []string{"ACL", "LIST"})
+		if err != nil {
+			return err
+		} else if replies[0].Err != "" {
+			e.unchecked("users", node, replies[0].Err)
+			return nil
+		}
+		users[i] = map[string][]string{}
+		for _, line := range replies[0].List {
+			if words := strings.Fields(line); len(words) > 2 && slices.Contains(words[2:], "on") {
+				users[i][words[1]] = words[2:]
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(users[0])) {
+		rules, found := users[1][name]
+		isRefused := func(rule string) bool {
+			return (rule == "nopass" || rule[0] == '#') && !slices.Contains(rules, rule)
+		}
+		if !found {
+			e.risk("users", "the user %.80q of %s is missing or off on %s", name, from.Address, to.Address)
+		} else if !slices.Contains(rules, "nopass") && slices.ContainsFunc(users[0][name], isRefused) {
+			e.risk("users", "the user %.80q of %s has another password on %s", name, from.Address, to.Address)
+		}
+	}
+	return nil
+}
+
+// readable looks for a node that cannot read the payloads and snapshots of another. The reference reads all, and
+// writes what each peer can read.
+func (e *examiner) readable(from, to *topology.Member) {
+	written, read := formatOf(from.Stats.Version), formatOf(to.Stats.Version)
+	if from.Stats.Reference || to.Stats.Reference || written == 0 || read == 0 {
+		return
+	}
+	if written > read || read >= valkeyFormat && written > lastCommonFormat && written < valkeyFormat {
+		e.risk("version", "%s (%s) cannot read the RDB format of %s (%s)", to.Address, to.Stats.Version, from.Address,
+			from.Stats.Version)
+	}
+}
+
+const (
+	lastCommonFormat = 11 // the last RDB version that Redis and Valkey share
+	valkeyFormat     = 80 // the first of Valkey's own
+)
+
+// formatOf returns the RDB version of a release, as Stats.Version has it; 0 if it is unknown.
+func formatOf(version string) int {
+	var major, minor int
+	number, valkey := strings.CutPrefix(version, "valkey ")
+	if _, err := fmt.Sscanf(number, "%d.%d", &major, &minor); err != nil {
+		return 0
+	}
+	switch release := major*100 + minor; {
+	case valkey && release >= 900:
+		return valkeyFormat
+	case valkey:
+		return lastCommonFormat
+	case release >= 808:
+		return 14
+	case release >= 806:
+		return 13
+	case release >= 704:
+		return 12
+	case release >= 702:
+		return lastCommonFormat
+	case release >= 700:
+		return 10
+	}
+	return 9
+}
