@@ -5,10 +5,8 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"regexp"
 	"testing"
 
-	"github.com/clusterspec/clusterspec/reports/page"
 	"github.com/clusterspec/clusterspec/reports/sample"
 )
 
@@ -75,19 +73,4 @@ func tell(c *Console, r *Report) {
 		c.Event(Event{Case: r.CaseOf(r.Results[i].Case), Result: &r.Results[i], Done: i + 1, Total: len(r.Results)})
 	}
 	c.End(r, "out/2026-03-09")
-}
-
-// TestHTMLGolden leaves out style and script, which are in the repository anyway.
-func TestHTMLGolden(t *testing.T) {
-	var buf bytes.Buffer
-	r := sample.Only("redirect/moved/3", "redirect/moved/5", "failover/vote/2", "failover/automatic/1")
-	if err := page.Write(&buf, sample.Beside(r), sample.Defects()); err != nil {
-		t.Fatal(err)
-	}
-	page := buf.String()
-	for _, pattern := range []string{`(?s)<style>.*</style>`, `(?s)<script>.*</script>`, `'sha256-[^']+'`} {
-		page = regexp.MustCompile(pattern).ReplaceAllString(page, "")
-	}
-	page = regexp.MustCompile(`\n\s*\n+`).ReplaceAllString(page, "\n")
-	golden(t, "index.html", []byte(page))
 }

@@ -24,7 +24,12 @@ var web embed.FS
 var (
 	styleText  = mustRead("web/case.css") + mustRead("web/views.css") + mustRead("web/style.css")
 	scriptText = mustRead("web/report.js")
-	runPage    = template.Must(template.New("run.html").Funcs(template.FuncMap{
+	runPage    = parseTemplates()
+)
+
+func parseTemplates() *template.Template {
+	all := template.New("run.html")
+	return template.Must(all.Funcs(template.FuncMap{
 		"bare":      unquote,
 		"capital":   capitalize,
 		"lower":     strings.ToLower,
@@ -33,11 +38,12 @@ var (
 		"folded":    folded,
 		"link":      caseLink,
 		"names":     text.List,
+		"packed":    func(name string, data any) (template.HTMLAttr, error) { return packed(all, name, data) },
 		"plural":    text.Plural,
 		"printable": text.Printable,
 		"seconds":   text.Seconds,
 	}).ParseFS(web, "web/*.html"))
-)
+}
 
 func mustRead(name string) string {
 	text, err := web.ReadFile(name)

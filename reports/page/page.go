@@ -21,6 +21,11 @@ type runView struct {
 	Absent  []result.Target
 	Areas   []areaView
 	Cases   []*caseView
+	// Packed means that only PlainAreas and PlainCases stand in the page as HTML. Packs has the other cases.
+	Packed     bool
+	PlainAreas []areaView
+	PlainCases []*caseView
+	Packs      []casePack
 	// Counts are the verdicts that occur, over the whole run.
 	Counts []count
 	// Notable and Differing are the numbers of cases that the two filters show.
@@ -82,6 +87,7 @@ type tick struct {
 type areaView struct {
 	Name   string
 	Cases  []*caseView
+	Size   int // number of cases, with those that are packed
 	Counts [][]count
 }
 
@@ -129,6 +135,7 @@ func newRunPage(r *result.Report, defects *result.DefectTable) *runView {
 	}
 	v.Areas = groupByArea(v.Cases, len(v.Columns))
 	v.arrangeViews(defects)
+	v.pack()
 	return v
 }
 
@@ -142,6 +149,7 @@ func groupByArea(cases []*caseView, columns int) []areaView {
 			areas = append(areas, areaView{Name: c.Area})
 		}
 		areas[at].Cases = append(areas[at].Cases, c)
+		areas[at].Size++
 	}
 	for i := range areas {
 		for column := range columns {

@@ -1,11 +1,13 @@
 // The page works without this script: links to cases use :target. The script adds keys, copying, and filters, which it keeps in the fragment.
+// It also unpacks the parts of a large run when they are opened.
 (() => {
   "use strict";
   const form = document.getElementById("filters");
-  const rows = [...document.querySelectorAll("tr.row")];
-  const groups = [...document.querySelectorAll("tbody[data-area]")];
+  const matrix = document.getElementById("matrix");
   const nothing = document.getElementById("nothing");
-  const pages = new Map([...document.querySelectorAll("article.case")].map((page) => [page.dataset.id, page]));
+  const packs = new Map([...document.querySelectorAll("[data-anchors]")].flatMap((pack) =>
+    pack.dataset.anchors.split(" ").map((anchor) => [decodeURIComponent(anchor.slice("case=".length)), pack])));
+  const unpacking = new Map();
   const run = document.getElementById("run");
   const views = new Map([...document.querySelectorAll("section.view")].map((view) => [view.id.slice("view=".length), view]));
   const title = document.title;
@@ -53,7 +55,7 @@
   function filter(state) {
     const terms = state.q.toLowerCase().split(/\s+/).filter(Boolean);
     let shown = 0;
-    for (const group of groups) {
+    for (const group of matrix.tBodies) {
       let any = false;
       for (const row of group.querySelectorAll("tr.row")) {
         const data = row.dataset;
@@ -86,12 +88,27 @@
 
   const linkID = (link) => decodeURIComponent(link.getAttribute("href").slice("#case=".length));
   const shownLinks = () => [...document.querySelectorAll('.view.open a[href^="#case="]')].filter((link) => link.checkVisibility());
-  const visibleIDs = () => rows.filter((row) => !row.hidden).map((row) => linkID(row.querySelector("a")));
+  const visibleIDs = () => [...matrix.querySelectorAll("tr.row:not([hidden])")].map((row) => linkID(row.querySelector("a")));
+
+  // unpack puts the HTML of an element's attribute data-packed into it, in place of the rows that it has.
+  async function unpack(element) {
+    const bytes = Uint8Array.from(atob(element.dataset.packed), (c) => c.charCodeAt(0));
+    const html = await new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
+    for (const group of [...element.tBodies || []]) group.remove();
+    element.insertAdjacentHTML("beforeend", html);
+    delete element.dataset.packed;
+  }
 
   // show displays what the fragment says: a view or a case.
   function show() {
     const state = readFragment();
-    const page = pages.get(state.case);
+    const needed = [packs.get(state.case), views.get(state.view), state.show === "all" && matrix];
+    const missing = needed.find((element) => element && element.dataset.packed);
+    if (missing) {
+      if (!unpacking.has(missing)) unpacking.set(missing, unpack(missing).then(show));
+      return;
+    }
+    const page = [...document.querySelectorAll("article.case")].find((page) => page.dataset.id === state.case);
     fillForm(state);
     filter(state);
     choose(state.view);
