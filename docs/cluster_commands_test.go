@@ -10,7 +10,7 @@ import (
 // TestClusterCommands keeps cluster-commands.md in line with the command table. TestClusterErrors and
 // TestNoOtherClusterErrors hold the table's errors against running nodes.
 func TestClusterCommands(t *testing.T) {
-	golden(t, "cluster-commands.md", clusterPage())
+	golden(t, "generated/cluster-commands.md", clusterPage())
 }
 
 // clusterRows are the rows of the group cluster, the container among them.

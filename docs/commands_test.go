@@ -36,7 +36,7 @@ func TestCommands(t *testing.T) {
 	if len(groups) < 5 {
 		t.Fatalf("COMMAND DOCS names %d groups of commands: something was not read", len(groups))
 	}
-	golden(t, "commands.md", commandPage(groups, syntax))
+	golden(t, "generated/commands.md", commandPage(groups, syntax))
 }
 
 // startNode starts one reference node for the length of the test.

@@ -27,7 +27,7 @@ type bugArea struct {
 	}
 }
 
-// TestMended keeps mended.md in line with the bugs that servers have fixed, and those with the scenarios and the
+// TestMended keeps fixed-bugs.md in line with the bugs that servers have fixed, and those with the scenarios and the
 // defects.
 func TestMended(t *testing.T) {
 	text, err := os.ReadFile("../features/fixed-bugs.yaml")
@@ -77,7 +77,7 @@ func TestMended(t *testing.T) {
 			tables.WriteString(row(f.Fixed, f.Fault, who))
 		}
 	}
-	golden(t, "mended.md", fmt.Sprintf(aboutMended, all, noticed)+tables.String())
+	golden(t, "generated/fixed-bugs.md", fmt.Sprintf(aboutMended, all, noticed)+tables.String())
 }
 
 // isLater reports whether a scenario is for later versions than the one that the reference is by default. It cannot
@@ -95,8 +95,8 @@ A suite that should find new bugs has to find the old ones. These are %d bugs in
 candidates of Redis and Valkey had, and that are visible from outside. Scenarios notice %d of them. If a server fails one
 of these scenarios, it may be an old release, or have the same bug.
 
-[features/fixed-bugs.yaml](../features/fixed-bugs.yaml) has the same list with the change that fixed each bug, and the
-[defect](defects.md) of the reference that does the same. The scenarios were seen to catch that defect; the old releases
+[features/fixed-bugs.yaml](../../features/fixed-bugs.yaml) has the same list with the change that fixed each bug, and the
+[defect](../defects.md) of the reference that does the same. The scenarios were seen to catch that defect; the old releases
 themselves were not run. Only bugs whose scenarios need a later version than Redis 7.2 have no defect, because the
 reference skips these scenarios by default.
 `

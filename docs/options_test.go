@@ -31,7 +31,7 @@ func TestOptions(t *testing.T) {
 		}
 		b.WriteString(row(code(p.Name), values(p), code(fallback), p.Doc, settable))
 	}
-	golden(t, "options.md", b.String())
+	golden(t, "generated/options.md", b.String())
 }
 
 // values says what an option takes.

@@ -24,7 +24,7 @@ var (
 // allPages are the files of the manual.
 func allPages(t *testing.T) []string {
 	pages := []string{"../README.md", "../ARCHITECTURE.md", "../CONTRIBUTING.md"}
-	for _, pattern := range []string{"*.md", "protocol/*.md"} {
+	for _, pattern := range []string{"*.md", "generated/*.md", "protocol/*.md"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
@@ -36,7 +36,7 @@ func allPages(t *testing.T) []string {
 
 func TestPagesAreNarrow(t *testing.T) {
 	for _, page := range allPages(t) {
-		if page != "versions.md" { // it sets long replies below one another
+		if page != "generated/versions.md" { // it sets long replies below one another
 			golden(t, page, read(t, page))
 		}
 	}

@@ -26,12 +26,12 @@ func TestSteps(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("# The steps of the features\n\nGenerated from the step tables by `go test ./docs -update`. " +
 		"Replace ‹angles› by a value; parts in [brackets] and the (s) of a plural are optional, and a/b is a choice. " +
-		"[scenarios.md](scenarios.md) describes nodes, replies and placeholders.\n")
+		"[scenarios.md](../scenarios.md) describes nodes, replies and placeholders.\n")
 	chapter(t, &b, topics, lines, "Actions", "Actions do something once. They follow Given, When or And.", false)
 	chapter(t, &b, topics, lines, "Statements",
 		"Statements check something immediately, unless they begin with `within N node timeouts` (checked until it "+
 			"holds) or `for N node timeouts` (has to hold all the time).", true)
-	golden(t, "steps.md", b.String())
+	golden(t, "generated/steps.md", b.String())
 }
 
 // chapter writes the tables of actions or of statements.

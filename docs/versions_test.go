@@ -20,7 +20,7 @@ func TestVersions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	goldenParts(t, "versions.md", versionsBegins, profilesText(known))
+	goldenParts(t, "generated/versions.md", versionsBegins, profilesText(known))
 }
 
 // profilesText has a table of all profiles, and the differences of each.

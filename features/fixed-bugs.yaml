@@ -1,6 +1,6 @@
 # Bugs in cluster mode that releases of Redis and Valkey had, as far as they are visible from outside: what a server with the bug does, the first
 # release without it (`fixed`), the change that fixed it, and the scenarios that notice it. `defect` names the deliberate error of the reference that
-# does the same, and `none` says why no scenario notices the bug. docs/mended.md is generated from this file.
+# does the same, and `none` says why no scenario notices the bug. docs/fixed-bugs.md is generated from this file.
 
 - about: Failover and elections
   faults:

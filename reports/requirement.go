@@ -129,7 +129,7 @@ func (p *explanation) releases(e protocol.Evidence) {
 		p.wrapped("    ", r.Results)
 	}
 	if len(e.Differences) > 0 {
-		p.line("\nKnown differences (docs/versions.md)")
+		p.line("\nKnown differences (docs/generated/versions.md)")
 	}
 	for _, d := range e.Differences {
 		p.wrapped("  ", d.Servers.String())

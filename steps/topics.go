@@ -33,7 +33,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
-// topics lists the packages of internal/topic, in the order of docs/steps.md.
+// topics lists the packages of internal/topic, in the order of docs/generated/steps.md.
 var topics = []func(*world.World) step.Topic{
 	setup.Steps, config.Steps, topology.Steps, info.Steps, client.Steps, traffic.Steps, library.Steps, pubsub.Steps,
 	keys.Steps, commands.Steps, random.Steps, migration.Steps, fault.Steps, puppets.Steps, replication.Steps,

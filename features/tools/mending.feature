@@ -1,7 +1,7 @@
 @area:tools
 Feature: redis-cli finds and repairs problems
   If several nodes have keys of a slot, fix assigns it to the one with the most keys. If the previous owner has fewer,
-  it may lose them (docs/versions.md), so here it keeps more than half.
+  it may lose them (docs/generated/versions.md), so here it keeps more than half.
   Source: redis-cli --cluster help: check, fix.
 
   Rule: check accepts a healthy cluster, and no other

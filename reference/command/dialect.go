@@ -10,7 +10,7 @@ import (
 )
 
 // The option compatibility makes a node reply like a release of Redis or Valkey: it has only the commands, the version
-// and the behaviour of that release (docs/versions.md). Without it, a node has the commands of all releases.
+// and the behaviour of that release (docs/generated/versions.md). Without it, a node has the commands of all releases.
 
 // dialect is an emulated release; nil: none.
 type dialect struct {

@@ -36,7 +36,7 @@ type Command struct {
 	quick       bool // too fast to be timed separately
 }
 
-// Failure is an error reply of a command. docs/cluster-commands.md lists those of CLUSTER, and a test triggers each of
+// Failure is an error reply of a command. docs/generated/cluster-commands.md lists those of CLUSTER, and a test triggers each of
 // them, on a node of ours and on redis-server.
 type Failure struct {
 	Text string // the reply without "-"; <word> is a variable part

@@ -178,7 +178,7 @@ func chooseDefects(known []defects.Defect, names []string) ([]defects.Defect, er
 			}
 		}
 		if !found {
-			return nil, &steps.UsageError{Reason: fmt.Sprintf("unknown defect %q; docs/defects.md lists them",
+			return nil, &steps.UsageError{Reason: fmt.Sprintf("unknown defect %q; reports/published/defects.md lists them",
 				name)}
 		}
 	}

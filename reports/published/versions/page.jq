@@ -18,7 +18,7 @@
   ($r.targets[] | "| \(named) | \(if .profile then "`\(.profile)`" else "" end) "
     + "| \(count(.name; "pass")) | \(count(.name; "unsupported")) | \(count(.name; "deviation")) | \(others(.name)) |"),
   "",
-  "Unsupported is what a release does not have or has decided otherwise ([versions.md](../../../docs/versions.md))"
+  "Unsupported is what a release does not have or has decided otherwise ([versions.md](../../../docs/generated/versions.md))"
     + (if wanting("tls") > 0 then ", and \(wanting("tls")) scenarios with TLS, which these servers were built without" else "" end)
     + ".",
   "",
@@ -31,7 +31,7 @@
         else "\(.[0].verdict): \(.[0].reason // "" | split("\n")[0])" end))
   end),
   "",
-  "[versions.md](../../../docs/versions.md) explains what is known of each release.",
+  "[versions.md](../../../docs/generated/versions.md) explains what is known of each release.",
   "",
   "## To repeat it",
   "",

@@ -14,7 +14,7 @@ type Topic struct {
 type Sentence struct {
 	Expr   string // a regular expression for the whole step
 	Method any    // gets the captures, and the table of the step if it has one
-	// IsDeprecated is set for a step that only the features of users may still have. docs/steps.md does not list it.
+	// IsDeprecated is set for a step that only the features of users may still have. The docs do not list it.
 	IsDeprecated bool
 
 	former []string // earlier expressions
