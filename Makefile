@@ -68,6 +68,9 @@ benchcmp: ## compare micro-benchmarks of the reference with another revision: ma
 test: cover ## run all tests, and check the coverage of the protocol; installs what they need (RACE=-race: with the race detector)
 	$(if $(RACE),CGO_ENABLED=1) $(GO) test -timeout 30m -p 4 $(RACE) $(SLOW) $(NODES) $$($(GO) list ./... | grep -v /clusterspec/reference)
 
+test-all: export CLUSTERSPEC_EXHAUSTIVE = 1
+test-all: test ## the same, with every step where `make test` tries a sample of them
+
 race: tools ## run the tests of packages with goroutines under the race detector
 	CGO_ENABLED=1 $(GO) test -timeout 30m -race $(CONCURRENT)
 

@@ -22,7 +22,7 @@ Feature: Who may use a controller, and who belongs to its group
       When the operator has the token for "change"
       And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5", "to": "<B.id>"}]}
       Then within 20 node timeouts the operation is completed
-      And the controller answers "GET /audit" by 200 and says "migrate"
+      And the controller answers "GET /audit" with 200 and says "migrate"
 
   Rule: The group goes on when one of its controllers is removed
 
@@ -30,7 +30,7 @@ Feature: Who may use a controller, and who belongs to its group
     Scenario: A controller that was added and never started can be removed again
       Given 3 controllers manage the cluster
       When an operator asks for "POST /controllers" with {"id": "4", "address": "127.0.0.1:1"}
-      Then within 10 node timeouts the controller answers "GET /controllers" by 200 and says "127.0.0.1:1"
+      Then within 10 node timeouts the controller answers "GET /controllers" with 200 and says "127.0.0.1:1"
       When an operator asks for "DELETE /controllers/4"
       Then the controller answers 200
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "5", "to": "<B.id>"}]}

@@ -13,10 +13,10 @@ Feature: A migration continues after one of its nodes has failed
       And 1 controller manages the cluster
       When an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}], "hold": true}
       Then within 20 node timeouts the operation is holding
-      And within 10 node timeouts every replica is in sync
+      And every replica is in sync
       When node <killed> is killed
       Then within 20 node timeouts CLUSTER NODES on node <source> shows slot 5 migrating to <target>
-      And within 20 node timeouts every node reports cluster_state "ok"
+      And within 20 node timeouts every running node reports cluster_state "ok"
       When an operator asks for "POST /cluster/migration/complete" with {"operation": "<operation>"}
       Then within 20 node timeouts the operation is completed
       And no primary has an open slot

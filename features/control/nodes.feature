@@ -88,7 +88,8 @@ Feature: A controller adds, removes and reconfigures nodes
       When an operator asks for "POST /cluster/plans" with {"balance": "slots"}
       And an operator asks for "POST /cluster/plans/<plan>/apply"
       Then within 60 node timeouts the operation is completed
-      And the controller answers "GET /cluster/nodes/<D.id>" by 200 and says ":4096,"
+      When an operator asks for "GET /cluster/nodes/<D.id>"
+      Then the controller answers 200 and says ":4096,"
       And a cluster client reads every one of the keys back
 
     @id:control/nodes/7 @must @needs:controller

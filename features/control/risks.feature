@@ -24,7 +24,7 @@ Feature: A controller looks at the risks of an operation before it starts
       When an operator asks for "POST /cluster/plans/<plan>/apply"
       Then the controller answers 409 and says "<cause>"
       And no node has an open slot
-      And each of the keys is stored on node A with its value, and not on node B
+      And each key is stored on node A with its value, and not on node B
 
       Examples:
         | lacks                 | node | command                                                                       | reply       | cause                 |
@@ -32,7 +32,7 @@ Feature: A controller looks at the risks of an operation before it starts
         | would run full        | B    | CONFIG SET maxmemory 8mb maxmemory-policy noeviction                          | simple "OK" | maxmemory             |
         | has too few replicas  | B    | CONFIG SET min-replicas-to-write 1                                            | simple "OK" | min-replicas-to-write |
         | lacks a user          | A    | ACL SETUSER shop on >secret ~* +@all                                          | simple "OK" | the user              |
-        | lacks a function      | A    | FUNCTION LOAD "#!lua name=shop\\nredis.register_function('f', function() end)" | bulk "shop" | the function library  |
+        | lacks a function      | A    | FUNCTION LOAD "#!lua name=shop\nredis.register_function('f', function() end)" | bulk "shop" | the function library  |
 
     @id:control/risk/2 @must @needs:controller @needs:config-file @needs:stop @needs:restart @cmd:config-rewrite
     Scenario: A migration key by key is refused if MIGRATE is renamed

@@ -29,6 +29,7 @@ type Demands struct {
 
 	BusElsewhere bool // the bus port is not the client port plus 10000
 	AppendOnly   bool // the nodes are started with an append-only file, and load it when they restart
+	Managed      bool // no other scenario has left users, functions or options, for which a controller would refuse
 }
 
 func demandsOf(needs []string) Demands {
@@ -40,6 +41,7 @@ func demandsOf(needs []string) Demands {
 
 		BusElsewhere: slices.Contains(needs, "bus-port"),
 		AppendOnly:   slices.Contains(needs, "append-only"),
+		Managed:      slices.Contains(needs, "controller"),
 	}
 }
 

@@ -4,6 +4,7 @@ package server
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -11,15 +12,26 @@ import (
 	"testing"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
+	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
 // TestEveryStepOnRealServers moves slots between real servers, once for each step and fault, with the fault after that
-// step. An application writes after every step. The move has to complete by itself, with every value in place. With
-// -short, each fault comes after every eighth step.
+// step. An application writes after every step. The move has to complete by itself, with every value in place. Each
+// fault comes after every eighth step, and with `make test-all` after every step.
 //
 // The servers are the redis-server on PATH, so a link of that name tests another one.
 func TestEveryStepOnRealServers(t *testing.T) {
+	t.Parallel()
+	t.Run("key by key", func(t *testing.T) { everyStep(t, 1_000_000) })
+	commands := oracle.Start(t).Must("COMMAND LIST FILTERBY PATTERN cluster|migrat*")
+	if commands != "" {
+		t.Run("atomically", func(t *testing.T) { everyStep(t, 0) })
+	}
+}
+
+func everyStep(t *testing.T, rate int) {
 	faults := map[string]func(*trial){
 		"the source is killed":  func(x *trial) { x.unguarded = true; x.kill(source) },
 		"the source fails over": func(x *trial) { x.unguarded = true; x.failOver(source) },
@@ -29,6 +41,7 @@ func TestEveryStepOnRealServers(t *testing.T) {
 	}
 	try := func(t *testing.T, step int, fault func(*trial)) (steps int) {
 		x := newTrial(t)
+		x.rate = rate
 		x.after = func(*work.Step) {
 			if x.steps == step {
 				x.trail = append(x.trail, "--- the fault")
@@ -41,12 +54,12 @@ func TestEveryStepOnRealServers(t *testing.T) {
 		return x.steps
 	}
 	steps := try(t, 0, nil)
-	if steps < 20 {
+	if steps < 10 {
 		t.Fatalf("the move has only %d steps", steps)
 	}
-	stride, offset := 1, 0
-	if testing.Short() {
-		stride = 8
+	stride, offset := 8, 0
+	if os.Getenv("CLUSTERSPEC_EXHAUSTIVE") != "" {
+		stride = 1
 	}
 	var all sync.WaitGroup
 	running := make(chan struct{}, 12) // they mostly wait
@@ -176,4 +189,55 @@ func TestTargetRestartsEmpty(t *testing.T) {
 	if op := x.run(); op.State != journal.Failed || !strings.Contains(op.LastError, "without an append-only file") {
 		t.Errorf("the operation is %s: %s", op.State, op.LastError)
 	}
+}
+
+// TestLargeKey has a key that is too large for the node timeout. It is a risk before the move, and stays behind in it.
+func TestLargeKey(t *testing.T) {
+	t.Parallel()
+	x := newTrial(t)
+	x.servers[source].Must("CONFIG SET cluster-node-timeout 4000")
+	x.servers[source].Must("SETRANGE {b}large 110000000 x")
+	if risks := x.risks(x.look()); !strings.HasPrefix(risks, `large-key: the key "{b}large"`) {
+		t.Errorf("the risks are %q", risks)
+	}
+	op := x.run()
+	if op.State != journal.Failed || !strings.Contains(op.LastError, `"{b}large"`) || op.Done.Count() != len(tags)-1 {
+		t.Fatalf("the operation is %s after slots %s: %s", op.State, op.Done, op.LastError)
+	}
+	x.checkValues()
+	x.servers[source].Must("CONFIG SET cluster-node-timeout 15000")
+	x.record(journal.Entry{Operation: x.id, Ask: &journal.Ask{Force: true}})
+	x.ask(journal.Running)
+	x.checkCompleted()
+}
+
+func TestVersionsThatCannotReadEachOther(t *testing.T) {
+	t.Parallel()
+	x := newTrial(t)
+	for _, c := range []struct {
+		from, to string
+		readable bool
+	}{
+		{"6.2.14", "7.0.15", true}, {"7.2.6", "7.0.15", false}, {"8.4.0", "7.4.1", true}, {"8.8.0", "8.6.1", false},
+		{"7.2.6", "valkey 9.1.0", true}, {"7.4.1", "valkey 9.1.0", false}, {"7.4.1", "valkey 8.1.7", false},
+		{"valkey 8.1.7", "7.2.6", true}, {"valkey 9.0.4", "valkey 8.1.7", false}, {"valkey 9.1.0", "8.8.0", false},
+	} {
+		seen := x.look()
+		seen.Node(x.idOf(source)).Stats.Version, seen.Node(x.idOf(target)).Stats.Version = c.from, c.to
+		if risks := x.risks(seen); (risks == "") != c.readable || !c.readable && !strings.HasPrefix(risks, "version") {
+			t.Errorf("from %s to %s the risks are %q", c.from, c.to, risks)
+		}
+	}
+}
+
+// risks returns the risks of the move as lines.
+func (x *trial) risks(seen *topology.Cluster) (text string) {
+	found, err := (&Controller{nodes: x.nodes}).examine(x.t.Context(), seen, x.move())
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	for _, risk := range found.Risks {
+		text += risk.Kind + ": " + risk.Detail + "\n"
+	}
+	return text
 }

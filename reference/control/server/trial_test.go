@@ -35,6 +35,7 @@ type trial struct {
 	nodes   *nodes
 	journal *journal.Journal
 	id      string
+	rate    int // keys per second; with a limit, newer servers move keys one by one too
 
 	steps   int
 	before  func(*work.Step) // for each step that involves a node
@@ -49,7 +50,7 @@ type trial struct {
 }
 
 func newTrial(t *testing.T) *trial {
-	x := &trial{t: t, journal: journal.New(), values: map[string]string{},
+	x := &trial{t: t, journal: journal.New(), rate: 1_000_000, values: map[string]string{},
 		before: func(*work.Step) {}, after: func(*work.Step) {}}
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -153,15 +154,18 @@ func (x *trial) untilPromoted(primary int) {
 		func() bool { return strings.HasPrefix(x.servers[replicaOf+primary].Must("ROLE"), "master") })
 }
 
-// run moves the slots of the tags, and returns the operation when it has ended.
-func (x *trial) run() *journal.Operation {
+// move is the migration of the tags' slots to the target.
+func (x *trial) move() journal.Spec {
 	move := journal.Move{To: x.idOf(target), Shard: []string{x.idOf(target), x.idOf(replicaOf + target)}}
 	for _, slot := range tags {
 		move.Slots.Add(slot)
 	}
-	// With a rate, newer servers move keys one by one too.
-	x.id = x.record(journal.Entry{Accept: &journal.Accept{
-		Spec: journal.Spec{Kind: journal.Migrate, Moves: []journal.Move{move}, KeysPerSecond: 1_000_000}}}).ID
+	return journal.Spec{Kind: journal.Migrate, Moves: []journal.Move{move}, KeysPerSecond: x.rate}
+}
+
+// run starts the move, and returns the operation when it has ended.
+func (x *trial) run() *journal.Operation {
+	x.id = x.record(journal.Entry{Accept: &journal.Accept{Spec: x.move()}}).ID
 	return x.ask(journal.Running)
 }
 

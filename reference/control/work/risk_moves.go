@@ -2,6 +2,7 @@ package work
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -107,24 +108,28 @@ func (e *examiner) commandsOf(source, target *topology.Member, found weight) err
 	if found.bytes > 0 {
 		ofTarget = append(ofTarget, []string{"RESTORE-ASKING", found.heaviest, "-1", ""})
 	}
-	return errors.Join(e.permitted(target, ofTarget...), e.permitted(source, trySetSlot, tryMigrate(target)))
-}
-
-// tryMigrate is a write command without an effect: it migrates no keys.
-func tryMigrate(to *topology.Member) []string {
-	return migration(to, transfer{}, migrateTimeout, "COPY")
+	tryMigrate := migration(target, transfer{}, migrateTimeout, "COPY") // of no keys
+	return errors.Join(e.permitted(target, ofTarget...), e.permitted(source, trySetSlot, tryMigrate))
 }
 
 // writable looks for a node that refuses writes.
 func (e *examiner) writable(node *topology.Member) error {
-	replies, err := e.ask(node.ID, node.Address, tryMigrate(node))
+	replies, err := e.sendCommands(node, []string{"INFO", "replication"}, []string{"INFO", "persistence"})
 	if err != nil {
 		return err
 	}
-	if refused := replies[0].Err; strings.HasPrefix(refused, "NOREPLICAS") {
-		e.risk("writes", "%s has too few replicas for its min-replicas-to-write", node.Address)
-	} else if strings.HasPrefix(refused, "MISCONF") {
-		e.risk("writes", "%s refuses writes, since it cannot write to its disk", node.Address)
+	if _, rest, needsReplicas := strings.Cut(replies[0].Text, "min_slaves_good_slaves:"); needsReplicas {
+		var good int64
+		_, _ = fmt.Sscan(rest, &good) // 0 if it is no number
+		least, err := e.option(node, "min-replicas-to-write", 1)
+		if err != nil {
+			return err
+		} else if good < least {
+			e.risk("writes", "%s has too few replicas for its min-replicas-to-write", node.Address)
+		}
+	}
+	if containsAny(replies[1].Text, "aof_last_write_status:err", "rdb_last_bgsave_status:err") {
+		e.risk("writes", "%s cannot write to its disk, and may refuse writes", node.Address)
 	}
 	return nil
 }

@@ -105,6 +105,7 @@ func (t *topic) startOnDisk() error {
 
 // startIn starts controllers with their journals in the folders that folder returns, and their logs in dir.
 func (t *topic) startIn(dir string, count int, folder func(id string) string) error {
+	t.Reusable = false // see catalogue.Demands.Managed
 	for try := 1; ; try++ {
 		before := len(t.all)
 		err := t.startOnce(dir, count, func(id string) string { return filepath.Join(folder(id), strconv.Itoa(try)) })
