@@ -56,7 +56,7 @@ publish-bench: ## update the benchmark in reports/published and docs/bench.png; 
 speed: ## compare the reference with redis-server, and list the goals it reaches (docs/speed.md)
 	$(GO) run $(if $(ARGS),./bench/speed $(ARGS),. bench --goals --out $(OUT)/goals $(TARGETS))
 	$(GO) test -run '^$$' -bench AgainstGoRedis ./reference/slot | grep x-faster
-	$(GO) test -run 'DoesNotAllocate|MemoryPerKey' -v ./reference/command ./reference/keyspace | grep -E '^(ok|---|FAIL)|bytes a key'
+	$(GO) test -run 'DoesNotAllocate|MemoryPerKey' -v ./reference/internal/engine ./reference/keyspace | grep -E '^(ok|---|FAIL)|bytes a key'
 
 bench-smoke: ## check the gates of bench/gates.yaml in a minute; fails only for a confirmed regression
 	@$(MAKE) --no-print-directory bin

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"go/ast"
 	"go/parser"
@@ -43,7 +44,7 @@ func TestWalls(t *testing.T) {
 			if isOurs && within(path, controlPlane) && !within(own, controlPlane) {
 				t.Errorf("%s imports %s: the control plane reaches a cluster by its clients' protocol alone", path, own)
 			}
-			if wall := wallInSteps(path, own); isOurs && wall != "" {
+			if wall := cmp.Or(wallInSteps(path, own), wallInEngine(path, own)); isOurs && wall != "" {
 				t.Errorf("%s imports %s: %s", path, own, wall)
 			}
 			if !isOurs && within(path, "reference") && !mayImport(path, imported) {
@@ -84,6 +85,23 @@ func wallInSteps(path, imported string) string {
 	return ""
 }
 
+// wallInEngine says why the engine or a data type must not import a package, or returns "".
+func wallInEngine(path, imported string) string {
+	const types = "reference/internal/datatype"
+	switch {
+	case within(imported, types) && !within(path, types) && path != "reference/command":
+		return "only package command knows the data types"
+	case within(path, types) && within(imported, types+"/"):
+		return "what data types share belongs in package datatype"
+	case within(path, types) && slices.Contains(clusterPackages, strings.TrimPrefix(imported, "reference/")):
+		return "a data type knows nothing of the cluster"
+	}
+	return ""
+}
+
+// clusterPackages are the packages of the reference with the cluster protocol.
+var clusterPackages = []string{"cluster", "bus", "nodesconf", "migration", "replication"}
+
 // isJudge names the packages that decide what is right.
 func isJudge(path string) bool {
 	return within(path, "steps") || within(path, "bench") || within(path, "reports") ||
@@ -111,7 +129,7 @@ func mayImport(path, imported string) bool {
 	}
 	return standard || path == "reference/server" && imported == "golang.org/x/sys/unix" ||
 		path == "reference/cli" && imported == "github.com/spf13/cobra" ||
-		path == "reference/command" && imported == "github.com/zeebo/xxh3"
+		within(path, "reference/internal/datatype") && imported == "github.com/zeebo/xxh3"
 }
 
 // controlLibraries are what the control plane is built on. ARCHITECTURE.md says why.

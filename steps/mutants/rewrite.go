@@ -17,7 +17,7 @@ type Mutant struct {
 	Number int `json:"number"`
 	// Kind is one of Kinds.
 	Kind string `json:"kind"`
-	File string `json:"file"` // below reference/
+	File string `json:"file"` // with its folder: "engine/redirect.go"
 	Line int    `json:"line"`
 	// Does describes the mutant.
 	Does string `json:"does"`

@@ -1,0 +1,31 @@
+package engine
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestACLRulesOfRedis70: with compatibility redis-7.0, ACL GETUSER shows the same rules for commands as redis-server,
+// whose order is random.
+func TestACLRulesOfRedis70(t *testing.T) {
+	conn := connect(t, startOracle(t))
+	b := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-7.0"}})
+	s := b.client()
+	for _, rules := range []string{
+		"+memory|doctor", "+memory|doctor +memory", "+memory +@all +client|id", "+@all -memory|doctor -memory",
+		"+@all -client +client|id", "+select|0 +select|1", "+@read", "+@read -get", "+@all -@dangerous",
+		"+@all -@write -@admin", "+@string +@hash -hdel", "+@connection -auth", "+@pubsub +get +set",
+	} {
+		request := append([]string{"ACL", "SETUSER", "u", "reset"}, strings.Fields(rules)...)
+		if got, want := b.do(s, request...), string(conn.do(request...)); got != want {
+			t.Errorf("%s: %q, redis-server %q", rules, got, want)
+		}
+		got, want := b.do(s, "ACL", "GETUSER", "u"), string(conn.do("ACL", "GETUSER", "u"))
+		if !slices.Equal(sortedWords(got), sortedWords(want)) {
+			t.Errorf("%s:\n here         %q\n redis-server %q", rules, got, want)
+		}
+	}
+}
+
+func sortedWords(text string) []string { return slices.Sorted(strings.FieldsSeq(text)) }

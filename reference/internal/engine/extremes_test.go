@@ -1,0 +1,87 @@
+package engine
+
+import (
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/resp"
+)
+
+// extremes are arguments at the ends of the types that commands parse them into.
+var extremes = []string{
+	"", "-", "0", "-1", "65536", "2147483648", "-2147483649", "1700000000123", "4611686018427387904",
+	"9223372036854775807", "-9223372036854775807", "-9223372036854775808", "18446744073709551615",
+	"18446744073709551615-18446744073709551615", "nan", "inf", "-inf", "1e308", "1e-320", "(", "\x00",
+}
+
+// takesExtremes leaves out commands that change the connection or the server, and those whose numbers say how long to
+// work, as in Redis.
+func takesExtremes(cmd *Command) bool {
+	runsScript := strings.HasPrefix(cmd.Name, "eval") || strings.HasPrefix(cmd.Name, "fcall")
+	return !runsScript && !strings.HasSuffix(cmd.Name, "randmember") && cmd.Name != "hrandfield" &&
+		(cmd.Keys.any() || !cmd.Flags.Has(NoScript))
+}
+
+// TestExtremeArguments replaces each argument of each request in testdata by each of the extremes. Nothing may panic,
+// and all replies must be valid RESP.
+func TestExtremeArguments(t *testing.T) {
+	testdata := os.DirFS("testdata")
+	files, _ := fs.Glob(testdata, "diff/*.txt")
+	recorded, _ := fs.Glob(testdata, "recorded/*/*.txt")
+	if len(files) == 0 || len(recorded) == 0 {
+		t.Fatal("there are no requests")
+	}
+	for _, file := range append(files, recorded...) {
+		text, err := fs.ReadFile(testdata, file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Run(file, func(t *testing.T) { tryExtremes(t, string(text)) })
+	}
+}
+
+// tryExtremes tries the requests of a file on the keys that those before have made.
+func tryExtremes(t *testing.T, text string) {
+	b := newBench(t, testSetup{options: map[string]string{"proto-max-bulk-len": "1mb"}})
+	tried := map[string]int{}
+	for line := range strings.Lines(text) {
+		args, ok := resp.SplitArgs([]byte(strings.TrimSpace(line)))
+		if !ok || len(args) == 0 {
+			continue
+		}
+		cmd, _ := table.lookup(args)
+		if cmd == nil || !takesExtremes(cmd) {
+			continue
+		}
+		const timesMax = 3 // for requests of the same command and length
+		form := cmd.Name + strings.Repeat(" ", len(args))
+		if tried[form]++; tried[form] <= timesMax {
+			for i := 1; i < min(len(args), 16); i++ {
+				for _, extreme := range extremes {
+					changed := slices.Clone(args)
+					changed[i] = []byte(extreme)
+					survive(t, b, changed)
+				}
+			}
+		}
+		survive(t, b, args)
+	}
+}
+
+// survive runs a request of a new client.
+func survive(t *testing.T, b *bench, args [][]byte) {
+	defer func() {
+		if problem := recover(); problem != nil {
+			t.Fatalf("%.200q: %v", args, problem)
+		}
+	}()
+	s := b.client()
+	defer b.Close(s)
+	b.Execute(s, args)
+	if err := wellFormed(s.Reply.Buf); err != nil {
+		t.Errorf("%.200q is answered with %.200q: %v", args, s.Reply.Buf, err)
+	}
+}

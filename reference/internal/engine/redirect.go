@@ -1,0 +1,126 @@
+package engine
+
+import (
+	"bytes"
+
+	"github.com/clusterspec/clusterspec/reference/cluster"
+	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/internal/release"
+	"github.com/clusterspec/clusterspec/reference/slot"
+)
+
+// destination is the result of routing; slot and peer are set for moved and ask.
+type destination struct {
+	verdict verdict
+	slot    slot.Slot
+	peer    *cluster.Peer
+}
+
+// route decides which node serves a request with keys, or EXEC: it gathers the facts, and facts.decide applies the
+// table. It stores the slot of the first key in c.
+func (e *Engine) route(c *Call) destination {
+	var f facts
+	switch m := e.Cluster; {
+	case e.Defects != (defect.Set{}):
+		e.gatherDistorted(c, &f)
+	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // the fast path for almost all requests
+		if m.Owns(c.firstSlot) {
+			return destination{}
+		}
+		f.hasKeys, f.owner, f.channels = true, m.Owner(c.firstSlot), c.Cmd.Flags.Has(ShardChannel)
+		e.lookAtOwner(c, &f)
+	default:
+		e.gather(c, &f)
+	}
+	switch v := f.decide(); v {
+	case moved:
+		return destination{v, c.firstSlot, f.owner}
+	case ask:
+		to := e.Cluster.Migrating(c.firstSlot)
+		if to == e.Cluster.Myself() { // SETSLOT accepts that
+			return destination{}
+		}
+		return destination{v, c.firstSlot, to}
+	default:
+		return destination{verdict: v}
+	}
+}
+
+// gather collects all facts about a request.
+func (e *Engine) gather(c *Call, f *facts) {
+	e.lookAtKeys(c, f)
+	e.lookAtState(c, f)
+	e.lookAtOwner(c, f)
+}
+
+// lookAtKeys determines the slot, and whether all keys are in it and on this node.
+func (e *Engine) lookAtKeys(c *Call, f *facts) {
+	var keys keyWalk
+	keys.begin(c)
+	f.queued = keys.queue
+	first, ok := keys.next()
+	if !ok {
+		return
+	}
+	m, at := e.Cluster, c.SlotOfKey(first)
+	c.first, c.firstSlot = first, at
+	f.hasKeys = true
+	f.owner = m.Owner(at)
+	f.channels = c.Cmd.Flags.Has(ShardChannel) ||
+		f.queued != nil && f.queued.flags.Has(PubSub) && e.Differs(release.PublishInExec)
+	f.migrates = c.Cmd.Name == "migrate"
+	// a replica knows the open slots of its primary, and serves them after READONLY
+	serves := !e.replica || c.Session.ReadOnly
+	f.migrating = serves && f.owner == m.Myself().ShardPrimary() && m.Migrating(at) != nil
+	f.importing = serves && !f.migrating && m.Importing(at) != nil
+	if f.owner == nil && !e.Differs(release.CrossSlotFirst) {
+		return // the other keys do not matter
+	}
+
+	// otherwise the existence of keys does not matter
+	counts := !f.channels && !f.migrates && (f.migrating || f.importing && !c.Cmd.Keys.isOne())
+	for key := first; ok; key, ok = keys.next() {
+		if !bytes.Equal(key, first) {
+			if e.SlotOf(key) != at {
+				f.crossed = true
+				return
+			}
+			f.several = true
+		}
+		if counts {
+			there := e.exists(at, key)
+			f.present, f.missing = f.present || there, f.missing || !there
+		}
+	}
+}
+
+// lookAtState determines the state of the cluster and the flags of the client.
+func (e *Engine) lookAtState(c *Call, f *facts) {
+	f.writes = c.flags.Has(Write)
+	f.asking = c.Session.Asking || c.Cmd.Flags.Has(AsksItself)
+	if e.Cluster.Up() {
+		return
+	}
+	if f.channels {
+		f.down = !e.Config.Bool("cluster-allow-pubsubshard-when-down")
+		return
+	}
+	f.down, f.readsWhenDown = true, e.Config.Bool("cluster-allow-reads-when-down")
+}
+
+// lookAtOwner determines whether this node is the slot's owner or its replica, and whether a replica may serve.
+func (e *Engine) lookAtOwner(c *Call, f *facts) {
+	myself := e.Cluster.Myself()
+	f.ours = f.owner == myself
+	f.replicaOfOwner = f.owner == myself.Primary
+	f.readOnly = c.Session.ReadOnly
+	f.anyWrites = c.flags.Has(Write) || f.queued != nil && f.queued.flags.Has(Write)
+}
+
+// SlotOf returns the slot of a key.
+func (e *Engine) SlotOf(key []byte) slot.Slot {
+	if e.wrongSlot != nil {
+		return e.wrongSlot(key)
+	}
+	return slot.Of(key)
+}

@@ -1,0 +1,38 @@
+package engine
+
+import (
+	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/defect"
+)
+
+// minReplicas has the options min-replicas-to-write and min-replicas-max-lag.
+type minReplicas struct {
+	replicas int          // 0: none needed
+	lag      clock.Millis // longest time since the last ACK
+}
+
+// secureWrites applies the options.
+func (e *Engine) secureWrites() {
+	e.minReplicas = minReplicas{int(e.Config.Int("min-replicas-to-write")),
+		1000 * e.Config.Millis("min-replicas-max-lag")}
+	if e.minReplicas.lag == 0 {
+		e.minReplicas.replicas = 0
+	}
+}
+
+// lacksReplicas reports whether writes are rejected with NOREPLICAS (checkGoodReplicasStatus).
+func (e *Engine) lacksReplicas() bool {
+	return e.minReplicas.replicas > 0 && !e.Defects.Has(defect.MinReplicasIgnored) && !e.replica &&
+		e.goodReplicas() < e.minReplicas.replicas
+}
+
+// goodReplicas counts the replicas with a recent ACK.
+func (e *Engine) goodReplicas() (n int) {
+	for _, s := range e.replicas {
+		if (s.Replica.Online || e.Defects.Has(defect.SyncingCounts)) &&
+			e.Now.Mono-s.Replica.AckAt <= e.minReplicas.lag {
+			n++
+		}
+	}
+	return n
+}
