@@ -56,7 +56,7 @@ func newRoot(args []string) *cobra.Command {
 		stepscli.Init(version()), stepscli.Badge(),
 		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
 		referencecli.Node(), referencecli.ClusterWith(control.Beside),
-		control.CommandWith(version(), access.Lend), control.Ctl(),
+		control.CommandWith(version(), access.Lend), control.CtlWith(access.Lend),
 		protocol.Command(), versionCommand(),
 	)
 	usage.Strict(root, args)

@@ -3,14 +3,12 @@ package control
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"maps"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -23,19 +21,27 @@ import (
 )
 
 // Ctl is `clusterspec ctl`, the API on the command line.
-func Ctl() *cobra.Command {
+func Ctl() *cobra.Command { return CtlWith(nil) }
+
+// CtlWith is Ctl with flags for connecting to the nodes, which --cluster uses.
+func CtlWith(connect Connect) *cobra.Command {
 	c := &client{http: &http.Client{Timeout: 30 * time.Second}}
 	cmd := &cobra.Command{
 		Use:   "ctl",
-		Short: "Use a controller: show the cluster, move slots, follow operations",
+		Short: "Use a controller: show the cluster, move slots, change nodes, follow operations",
 		Example: `  clusterspec ctl nodes
   clusterspec ctl move 0-1000 --to 127.0.0.1:7101
-  clusterspec ctl operations --watch`,
+  clusterspec ctl operations --watch
+  clusterspec ctl rebalance --cluster 127.0.0.1:7100`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			c.out = cmd.OutOrStdout()
-			if err := c.readToken(); err != nil {
+			read := c.readToken
+			if len(c.own.seeds) > 0 {
+				read = func() error { return c.own.read(cmd) }
+			}
+			if err := read(); err != nil {
 				return err // before cobra considers the command line valid
 			}
 			for parent := cmd.Parent(); parent != nil; parent = parent.Parent() {
@@ -54,29 +60,34 @@ func Ctl() *cobra.Command {
 	cmd.PersistentFlags().StringVar(&c.cert, "cert", "", "file with a client certificate, instead of a token")
 	cmd.PersistentFlags().StringVar(&c.key, "key", "", "file with the private key for --cert")
 	cmd.PersistentFlags().BoolVar(&c.json, "json", false, "print the JSON reply")
+	c.own.addFlags(cmd.PersistentFlags(), connect)
 	cmd.AddCommand(c.infoCommand(), c.nodesCommand(), c.moveCommand(), c.rebalanceCommand(), c.drainCommand(),
-		c.operationsCommand())
+		c.addCommand(), c.removeCommand(), c.failoverCommand(), c.restartCommand(), c.operationsCommand())
 	for _, ask := range []struct{ verb, short string }{
 		{"pause", "Pause an operation once its open slots have moved"},
 		{"resume", "Continue a paused or failed operation"},
 		{"cancel", "Cancel an operation once its open slots have moved"},
 		{"rollback", "Move the slots of an operation back to their old owners"},
 	} {
-		cmd.AddCommand(c.command(ask.verb+" OPERATION", ask.short, func(ctx context.Context, args []string) error {
-			return c.start(ctx, http.MethodPost, "/operations/"+args[0]+"/"+ask.verb, nil, false)
-		}))
+		asking := c.command(ask.verb+" OPERATION", ask.short, func(ctx context.Context, args []string) error {
+			return c.start(ctx, http.MethodPost, "/operations/"+url.PathEscape(args[0])+"/"+ask.verb, nil, false)
+		})
+		if ask.verb == "resume" || ask.verb == "rollback" {
+			asking.Flags().BoolVar(&c.force, "force", false, forceUsage)
+		}
+		cmd.AddCommand(asking)
 	}
 	return cmd
 }
 
-// client calls the API of a controller.
-type client struct {
-	http               *http.Client
-	address, tokenFile string
-	token              string
-	cacert, cert, key  string
-	json               bool
-	out                io.Writer
+const forceUsage = "go on in spite of the risks that the controller finds"
+
+// starting adds the flags of a command that starts an operation.
+func (c *client) starting(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().BoolVar(&c.force, "force", false, forceUsage)
+	cmd.Flags().BoolVar(&c.dryRun, "dry-run", false, "only show what would be done, and its risks")
+	cmd.Flags().BoolVar(&c.follow, "watch", true, "show the progress until the operation ends")
+	return cmd
 }
 
 // command makes a subcommand that takes one argument for each word in capitals of its use line.
@@ -84,98 +95,13 @@ func (c *client) command(use, short string, run func(ctx context.Context, args [
 	words := strings.Fields(use)
 	return &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(len(words) - 1),
-		RunE: func(cmd *cobra.Command, args []string) error { return run(cmd.Context(), args) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(c.own.seeds) > 0 {
+				return c.withOwnController(cmd.Context(), func(ctx context.Context) error { return run(ctx, args) })
+			}
+			return run(cmd.Context(), args)
+		},
 	}
-}
-
-// readCertificates sets up TLS if a flag asks for it.
-func (c *client) readCertificates() error {
-	if c.cacert == "" && c.cert == "" && c.key == "" {
-		return nil
-	}
-	config := &tls.Config{}
-	if c.cacert != "" {
-		authority, err := server.ReadAuthority(c.cacert)
-		if err != nil {
-			return err
-		}
-		server.SignedBy(config, authority)
-	}
-	if c.cert != "" || c.key != "" {
-		own, err := tls.LoadX509KeyPair(c.cert, c.key)
-		if err != nil {
-			return fmt.Errorf("--cert %s --key %s: %w", c.cert, c.key, err)
-		}
-		config.Certificates = []tls.Certificate{own}
-	}
-	c.http.Transport = &http.Transport{TLSClientConfig: config}
-	c.address = "https://" + strings.TrimPrefix(strings.TrimPrefix(c.address, "http://"), "https://")
-	return nil
-}
-
-func (c *client) readToken() error {
-	c.token = os.Getenv("CLUSTERSPEC_TOKEN")
-	if err := c.readCertificates(); err != nil {
-		return err
-	}
-	if !strings.Contains(c.address, "://") {
-		c.address = "http://" + c.address
-	}
-	if at, err := url.Parse(c.address); err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https" {
-		return fmt.Errorf("--address %s is not an address: write HOST:PORT or http://HOST:PORT", c.address)
-	}
-	if c.tokenFile == "" {
-		return nil
-	}
-	_, token, err := server.ReadTokens(c.tokenFile)
-	c.token = token
-	return err
-}
-
-// call sends a request and decodes the answer into a value.
-func (c *client) call(ctx context.Context, method, path string, body, into any) error {
-	var content io.Reader
-	if body != nil {
-		data, err := json.Marshal(body)
-		if err != nil {
-			return err
-		}
-		content = bytes.NewReader(data)
-	}
-	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(c.address, "/")+path, content)
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	if c.token != "" {
-		request.Header.Set("Authorization", "Bearer "+c.token)
-	}
-	response, err := c.http.Do(request)
-	if err != nil {
-		return fmt.Errorf(
-			"no controller answers at %s (start one with clusterspec control, or name it with --address): %w",
-			c.address, err)
-	}
-	defer response.Body.Close()
-	data, err := io.ReadAll(response.Body)
-	if err != nil {
-		return err
-	}
-	if response.StatusCode >= 400 {
-		var problem struct{ Detail string }
-		if json.Unmarshal(data, &problem) == nil && problem.Detail != "" {
-			return errors.New(problem.Detail)
-		}
-		return fmt.Errorf("%s answers %s", c.address, response.Status)
-	}
-	if c.json {
-		_, err := c.out.Write(append(bytes.TrimSpace(data), '\n'))
-		return err
-	}
-	if err := json.Unmarshal(data, into); err != nil {
-		return fmt.Errorf("%s is not a controller: %w", c.address, err)
-	}
-	return nil
 }
 
 func (c *client) infoCommand() *cobra.Command {
@@ -219,11 +145,11 @@ func (c *client) nodesCommand() *cobra.Command {
 }
 
 func (c *client) moveCommand() *cobra.Command {
-	migration, to, watch := server.Migration{}, "", true
+	migration, to := server.Migration{}, ""
 	cmd := c.command("move SLOTS", "Move slots with their keys, such as 0-1000,1200",
 		func(ctx context.Context, args []string) error {
 			migration.Moves = []server.Move{{Slots: args[0], To: to}}
-			return c.start(ctx, http.MethodPost, "/cluster/migration/start", migration, watch)
+			return c.start(ctx, http.MethodPost, "/cluster/migration/start", migration, c.follow)
 		})
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 2 && to == "" && (isAddress(args[1]) || len(args[1]) == 40) {
@@ -244,28 +170,58 @@ func (c *client) moveCommand() *cobra.Command {
 	cmd.Flags().IntVar(&migration.KeysPerSecond, "keys-per-second", 0, "maximum number of keys per second; 0: no limit")
 	cmd.Flags().BoolVar(&migration.Hold, "hold", false,
 		"keep slots open after their last key has moved, until POST /cluster/migration/complete")
-	cmd.Flags().BoolVar(&watch, "watch", true, "show the progress until the operation ends")
-	return cmd
+	return c.starting(cmd)
 }
 
-// start starts an operation, and watches it if watch is set.
+// start sends a request that returns an operation, and watches that if watch is set.
 func (c *client) start(ctx context.Context, method, path string, body any, watch bool) error {
+	if c.dryRun {
+		if err := c.knowsDryRuns(ctx); err != nil {
+			return err
+		}
+	}
 	var op server.Operation
+	path = withQuery(path, map[string]bool{"force": c.force, "dry_run": c.dryRun})
 	if err := c.call(ctx, method, path, body, &op); err != nil || c.json {
 		return err
 	}
-	if watch {
+	if watch && !c.dryRun {
 		return c.watch(ctx, op.ID)
 	}
-	fmt.Fprintln(c.out, describe(op))
+	c.show(op)
 	return nil
 }
 
+// knowsDryRuns returns an error if the controller is so old that it would carry out a dry run.
+func (c *client) knowsDryRuns(ctx context.Context) error {
+	var api json.RawMessage
+	if err := c.fetch(ctx, http.MethodGet, "/openapi.json", nil, &api); err != nil {
+		return err
+	}
+	if !bytes.Contains(api, []byte(`"dry_run"`)) {
+		return fmt.Errorf("the controller at %s is too old for --dry-run", c.address)
+	}
+	return nil
+}
+
+// withQuery adds the parameters that are set to a path.
+func withQuery(path string, parameters map[string]bool) string {
+	for _, name := range slices.Sorted(maps.Keys(parameters)) {
+		if separator := "?"; parameters[name] {
+			if strings.Contains(path, "?") {
+				separator = "&"
+			}
+			path += separator + name + "=true"
+		}
+	}
+	return path
+}
+
 func (c *client) rebalanceCommand() *cobra.Command {
-	wish, only := server.Wish{}, false
+	wish := server.Wish{}
 	cmd := c.command("rebalance", "Balance the primaries with the fewest moves",
 		func(ctx context.Context, _ []string) error {
-			return c.plan(ctx, wish, only)
+			return c.plan(ctx, wish)
 		})
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if ways := []string{"slots", "keys", "memory", "load"}; !slices.Contains(ways, wish.Balance) {
@@ -274,22 +230,19 @@ func (c *client) rebalanceCommand() *cobra.Command {
 		return cobra.NoArgs(cmd, args)
 	}
 	cmd.Flags().StringVar(&wish.Balance, "by", "slots", "what to balance: slots, keys, memory or load")
-	cmd.Flags().BoolVar(&only, "dry-run", false, "only show the moves")
-	return cmd
+	return c.starting(cmd)
 }
 
 func (c *client) drainCommand() *cobra.Command {
-	only := false
 	cmd := c.command("drain NODE", "Move the slots of a node to the others",
 		func(ctx context.Context, args []string) error {
-			return c.plan(ctx, server.Wish{Drain: args[0]}, only)
+			return c.plan(ctx, server.Wish{Drain: args[0]})
 		})
-	cmd.Flags().BoolVar(&only, "dry-run", false, "only show the moves")
-	return cmd
+	return c.starting(cmd)
 }
 
-// plan makes a plan, prints it, and carries it out unless only is set.
-func (c *client) plan(ctx context.Context, wish server.Wish, only bool) error {
+// plan makes a plan, prints it, and carries it out unless this is a dry run.
+func (c *client) plan(ctx context.Context, wish server.Wish) error {
 	var plan server.Plan
 	if err := c.call(ctx, http.MethodPost, "/cluster/plans", wish, &plan); err != nil || c.json {
 		return err
@@ -300,8 +253,9 @@ func (c *client) plan(ctx context.Context, wish server.Wish, only bool) error {
 	if plan.Slots == 0 {
 		fmt.Fprintln(c.out, "nothing to move: the slots are already distributed this way")
 	}
-	if only || plan.Slots == 0 {
+	if c.dryRun || plan.Slots == 0 {
+		c.showRisks(plan.Risks)
 		return nil
 	}
-	return c.start(ctx, http.MethodPost, "/cluster/plans/"+plan.ID+"/apply", nil, true)
+	return c.start(ctx, http.MethodPost, "/cluster/plans/"+plan.ID+"/apply", nil, c.follow)
 }

@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
+	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/server"
 )
 
@@ -23,6 +26,9 @@ func (c *client) operationsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "operations [OPERATION]", Short: "Show operations and their progress", Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				args[0] = url.PathEscape(args[0])
+			}
 			if len(args) == 1 && watch {
 				return c.watch(cmd.Context(), args[0])
 			}
@@ -40,6 +46,7 @@ func (c *client) operationsCommand() *cobra.Command {
 					}
 				} else {
 					fmt.Fprintln(c.out, describe(op))
+					c.showWarnings(op)
 				}
 			}
 			return nil
@@ -69,10 +76,8 @@ func (c *client) watch(ctx context.Context, id string) error {
 			if isTerminal(c.out) {
 				fmt.Fprintln(c.out)
 			}
-			if op.State == "failed" {
-				return fmt.Errorf("operation %s failed: %s; %s", op.ID, op.LastError, op.Advice)
-			}
-			return nil
+			c.showWarnings(op)
+			return failure(op)
 		}
 		select {
 		case <-ctx.Done():
@@ -80,6 +85,54 @@ func (c *client) watch(ctx context.Context, id string) error {
 		case <-time.After(pollPeriod):
 		}
 	}
+}
+
+// failure is the error of a failed operation, or nil.
+func failure(op server.Operation) error {
+	if op.State != "failed" {
+		return nil
+	}
+	return fmt.Errorf("operation %s failed: %s; %s", op.ID, op.LastError, inFlags.Replace(op.Advice))
+}
+
+// show prints an operation, or what a dry run would do.
+func (c *client) show(op server.Operation) {
+	if op.State != "planned" {
+		fmt.Fprintln(c.out, describe(op))
+		c.showWarnings(op)
+		return
+	}
+	fmt.Fprintln(c.out, strings.TrimSpace("dry run: "+op.Kind+" "+op.Node))
+	for _, move := range op.Moves {
+		fmt.Fprintf(c.out, "to %s: slots %s\n", move.To, move.Slots)
+	}
+	c.showWarnings(op)
+	c.showRisks(op.Risks)
+}
+
+func (c *client) showRisks(risks []journal.Risk) {
+	for _, r := range risks {
+		fmt.Fprintf(c.out, "risk %s: %s\n", r.Kind, printable(r.Detail))
+	}
+	if len(risks) > 0 && !c.force {
+		fmt.Fprintln(c.out, "the controller refuses this without --force")
+	}
+}
+
+func (c *client) showWarnings(op server.Operation) {
+	for _, warning := range op.Warnings {
+		fmt.Fprintln(c.out, "warning:", printable(warning))
+	}
+}
+
+// printable replaces control characters, so that the name of a key cannot control the terminal.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return '?'
+		}
+		return r
+	}, text)
 }
 
 // describe is one line about an operation, with a progress bar.
@@ -95,7 +148,7 @@ func describe(op server.Operation) string {
 		line += fmt.Sprintf(", %s left", (time.Duration(*op.SecondsLeft+1) * time.Second).Truncate(time.Second))
 	}
 	if op.LastError != "" {
-		line += ": " + op.LastError
+		line += ": " + printable(op.LastError)
 	}
 	return line
 }

@@ -106,7 +106,8 @@ func Run(ctx context.Context, config Config, ready func(address string)) error {
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer cancel()
-	for _, task := range []func(context.Context){c.agreement.run, c.observe, c.runner.run, c.introduce, c.found} {
+	for _, task := range []func(context.Context){c.agreement.run, c.observe, c.runner.run, c.introduce, c.found,
+		c.announce} {
 		all.Go(func() { task(ctx) })
 	}
 	failed := make(chan error, 2)
