@@ -134,7 +134,7 @@ func TestNoCommandIsGoodWithoutAServer(t *testing.T) {
 				code := cmd.ProcessState.ExitCode()
 				isGood := func(words string) bool { return strings.Contains(out.String(), words) }
 				if code == reports.ExitExpected ||
-					slices.ContainsFunc([]string{"as declared", "healthy", "reached"}, isGood) {
+					slices.ContainsFunc([]string{"as declared", "healthy:", "healthy 1\n", "reached"}, isGood) {
 					t.Errorf("clusterspec %q: exit %d\n%s", args, code, &out)
 				}
 				if code == reports.ExitUsage || out.Len() == 0 {

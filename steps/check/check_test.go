@@ -1,463 +1,257 @@
 package check
 
 import (
-	"context"
+	"flag"
 	"fmt"
-	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/access/accesstest"
-	"github.com/clusterspec/clusterspec/compose/target"
-	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// testCluster is a real cluster in which tests cause problems.
-type testCluster struct {
-	t     *testing.T
-	ctx   context.Context
-	nodes []target.Node
-	ids   []string
-	seen  map[string]bool // ids of findings that a test has caused
-}
-
-const nodeTimeout = 1000 // ms
-
-func startTestCluster(t *testing.T, spec string, nodes int) *testCluster {
-	t.Helper()
-	server, err := catalog.Parse(spec, target.Env{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	t.Cleanup(cancel)
-	c, err := server.Start(ctx,
-		target.Topology{Nodes: nodes, Options: map[string]string{target.NodeTimeoutOption: fmt.Sprint(nodeTimeout)}})
-	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
-	}
-	t.Cleanup(func() { c.Close() })
-	r := &testCluster{t: t, ctx: ctx, nodes: slices.Clone(c.Nodes()), seen: map[string]bool{}}
-	for i := range r.nodes {
-		r.ids = append(r.ids, r.do(i, "CLUSTER", "MYID").Text)
-	}
-	return r
-}
-
-// do sends a command that must succeed.
-func (r *testCluster) do(node int, args ...string) wire.Value {
-	r.t.Helper()
-	reply, err := target.Ask(r.ctx, r.nodes[node].Addr(), args...)
-	if err != nil || reply.IsError() {
-		r.t.Fatalf("%q on node %d: %s, %v", args, node, reply, err)
-	}
-	return reply
-}
-
-func (r *testCluster) all(args ...string) {
-	r.t.Helper()
-	for i := range r.nodes {
-		r.do(i, args...)
-	}
-}
-
-func (r *testCluster) check(o Options) *Report {
-	r.t.Helper()
-	report, err := Check(r.ctx, []string{r.nodes[0].Addr()}, time.Second, o)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	return report
-}
-
-func ids(report *Report) (all []string) {
-	for _, f := range report.Findings {
-		if !slices.Contains(all, f.ID) {
-			all = append(all, f.ID)
-		}
-	}
-	slices.Sort(all)
-	return all
-}
-
-// await checks the cluster until it has exactly the wanted findings, given as ids with spaces between them. Those with
-// a + are optional.
-func (r *testCluster) await(o Options, want string) *Report {
-	r.t.Helper()
-	var must, may []string
-	for _, id := range strings.Fields(want) {
-		if other, is := strings.CutPrefix(id, "+"); is {
-			may = append(may, other)
-		} else {
-			must = append(must, id)
-		}
-	}
-	for deadline := time.Now().Add(12 * time.Second); ; {
-		report := r.check(o)
-		got := ids(report)
-		if !slices.ContainsFunc(must, func(id string) bool { return !slices.Contains(got, id) }) &&
-			!slices.ContainsFunc(got,
-				func(id string) bool { return !slices.Contains(must, id) && !slices.Contains(may, id) }) {
-			for _, id := range must {
-				r.seen[id] = true
-			}
-			return report
-		}
-		if time.Now().After(deadline) {
-			var text strings.Builder
-			report.WriteText(&text, false)
-			r.t.Errorf("found %q, want %q\n%s", got, want, text.String())
-			return report
-		}
-	}
-}
-
-// form forms three primaries and their replicas on three hosts.
-func (r *testCluster) form() {
-	r.t.Helper()
-	for i := range r.nodes {
-		r.do(i, "CONFIG", "SET", "cluster-announce-ip", fmt.Sprintf("127.0.0.%d", []int{1, 2, 3, 2, 3, 1, 1}[i]))
-		r.do(i, "CLUSTER", "SET-CONFIG-EPOCH", fmt.Sprint(i+1))
-	}
-	for i, slots := range [][]string{{"0", "5460"}, {"5461", "10922"}, {"10923", "16383"}} {
-		r.do(i, "CLUSTER", "ADDSLOTSRANGE", slots[0], slots[1])
-	}
-	for i := 1; i < len(r.nodes); i++ {
-		r.meet(0, i)
-	}
-	r.await(Options{}, "no-replica full-coverage no-slots")
-	for i := 3; i < 6; i++ {
-		r.do(i, "CLUSTER", "REPLICATE", r.ids[i-3])
-	}
-	r.await(Options{}, "no-slots") // the seventh node
-	r.do(6, "CLUSTER", "REPLICATE", r.ids[1])
-	r.await(Options{}, "")
-}
-
-func (r *testCluster) meet(a, b int) {
-	host, port, _ := net.SplitHostPort(r.nodes[b].Addr())
-	r.do(a, "CLUSTER", "MEET", host, port, fmt.Sprint(r.nodes[b].BusPort()))
-}
-
-// server is redis-server with default settings on three addresses of this machine.
-const server = "exec:redis-server --port {port} --bind 127.0.0.1 127.0.0.2 127.0.0.3 --cluster-enabled yes " +
-	"--cluster-node-timeout {timeout} --dir {dir} " +
-	"--repl-diskless-sync-delay 0 --key-load-delay 200 --loading-process-events-interval-bytes 1024 " +
-	"--cluster-allow-replica-migration no " +
-	// no failovers on a busy machine: each finding depends on the current primaries
-	"--cluster-replica-no-failover yes"
-
-// TestCommandsWork runs the commands that findings suggest for all nodes, with connection options.
-func TestCommandsWork(t *testing.T) {
-	r := startTestCluster(t, "redis-server", 1)
-	p := &clusterView{Facts: &Facts{Asked: r.nodes[0].Addr()}, options: Options{CLI: "--user default --pass any"}}
-	r.do(0, "ACL", "SETUSER", "default", "on", ">any")
-	for command, answer := range map[string]string{
-		p.call("CONFIG SET %s %d", "cluster-node-timeout", 2345): ": OK\n",
-		p.manager("check"): "0 keys in 1 masters",
-	} {
-		// the check fails: there are no slots
-		out, _ := exec.CommandContext(r.ctx, "sh", "-c", command).CombinedOutput()
-		if !strings.Contains(string(out), answer) {
-			t.Errorf("%s\n%s", command, out)
-		}
-	}
-}
-
-// TestFindings causes each finding on a real cluster and expects no other. In between, the healthy cluster must have
-// none.
+// TestFindings causes each finding on a real cluster and expects no other, then follows its advice.
 func TestFindings(t *testing.T) {
-	pauses = []time.Duration{200 * time.Millisecond, 300 * time.Millisecond}
-	r := startTestCluster(t, server, 7)
-	if r.ids[0] > r.ids[3] { // loseNodes wants a replica with a greater id than its primary's
-		r.ids[0], r.ids[3] = r.ids[3], r.ids[0]
-		r.nodes[0], r.nodes[3] = r.nodes[3], r.nodes[0]
-	}
-	r.form()
-	set := func(name, value, back string) func() func() {
-		return func() func() {
-			r.all("CONFIG", "SET", name, value)
-			return func() { r.all("CONFIG", "SET", name, back) }
-		}
-	}
-	zones := Options{Zones: map[string]string{r.nodes[0].Addr(): "a", "127.0.0.1": "a", "127.0.0.2": "a",
-		"127.0.0.3": "b"}}
-	strict := DefaultLimits()
-	strict.MemoryShare = 1e-9
-	lagging := DefaultLimits()
-	lagging.ReplicaLag = 2
-	for _, test := range []struct {
-		name    string
-		want    string
-		options Options
-		cause   func() (undo func())
-	}{
-		{"a slot has no owner", "slots-unserved state-fail", Options{}, func() func() {
-			r.do(0, "CLUSTER", "DELSLOTS", "5")
-			return func() { r.do(0, "CLUSTER", "ADDSLOTS", "5") }
-		}},
-		// https://github.com/redis/redis/issues/3776: a migration was interrupted between its last steps. Each of the
-		// two nodes takes the other one for the owner.
-		{"two nodes redirect to each other", "slots-unserved", Options{}, func() func() {
-			r.do(1, "CLUSTER", "SETSLOT", "5461", "NODE", r.ids[0])
-			return func() { r.do(1, "CLUSTER", "SETSLOT", "5461", "NODE", r.ids[1]) }
-		}},
-		// https://github.com/redis/redis/issues/1616: MIGRATE ran into its timeout.
-		{"a slot is open on both sides", "slots-open", Options{}, func() func() {
-			r.do(0, "CLUSTER", "SETSLOT", "3068", "MIGRATING", r.ids[1])
-			r.do(1, "CLUSTER", "SETSLOT", "3068", "IMPORTING", r.ids[0])
-			return func() {
-				r.do(0, "CLUSTER", "SETSLOT", "3068", "STABLE")
-				r.do(1, "CLUSTER", "SETSLOT", "3068", "STABLE")
-			}
-		}},
-		// https://github.com/redis/redis/issues/11304: importing, without a migrating source.
-		{"a slot is open on one side", "slots-open", Options{}, func() func() {
-			r.do(1, "CLUSTER", "SETSLOT", "7", "IMPORTING", r.ids[0])
-			return func() { r.do(1, "CLUSTER", "SETSLOT", "7", "STABLE") }
-		}},
-		{"a node announces a port that is not its own", "node-unreachable", Options{}, func() func() {
-			r.do(6, "CONFIG", "SET", "cluster-announce-port", "1")
-			return func() { r.do(6, "CONFIG", "SET", "cluster-announce-port", "0") }
-		}},
-		{"a replica may not log in", "replica-cut-off", Options{}, func() func() {
-			r.all("CONFIG", "SET", "masterauth", "wrong")
-			r.do(0, "CLIENT", "KILL", "TYPE", "replica")
-			return func() { r.all("CONFIG", "SET", "masterauth", "") }
-		}},
-		{"a shard has lost its replica to another", "no-replica full-coverage", Options{}, func() func() {
-			r.do(3, "CLUSTER", "REPLICATE", r.ids[1])
-			return func() { r.do(3, "CLUSTER", "REPLICATE", r.ids[0]) }
-		}},
-		{"a replica stalls", "replica-behind node-unreachable", Options{Limits: lagging}, func() func() {
-			r.all("CONFIG", "SET", "cluster-node-timeout", "60000")
-			r.pause(6)
-			return func() { r.resume(6); r.all("CONFIG", "SET", "cluster-node-timeout", fmt.Sprint(nodeTimeout)) }
-		}},
-		{"a shard is on one host", "same-host", Options{}, func() func() {
-			r.do(3, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.1")
-			return func() { r.do(3, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.2") }
-		}},
-		{"two primaries are on one host", "majority-host", Options{}, func() func() {
-			r.do(1, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.1")
-			return func() { r.do(1, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.2") }
-		}},
-		{"one zone has nearly everything", "same-zone majority-zone", zones, func() func() { return func() {} }},
-		{"snapshots are off", "no-persistence", Options{}, set("save", "", "3600 1 300 100 60 10000")},
-		{"a snapshot cannot be written", "save-failed", Options{}, func() func() {
-			dir, _ := r.do(0, "CONFIG", "GET", "dir").Get("dir")
-			file := filepath.Join(dir.Text, "dump.rdb")
-			os.Remove(file)
-			if err := os.Mkdir(file, 0o755); err != nil {
-				t.Fatal(err)
-			}
-			r.do(0, "BGSAVE")
-			return func() { os.Remove(file); r.do(0, "BGSAVE") }
-		}},
-		{"replicas have less room than the backlog", "replica-buffer", Options{},
-			set("client-output-buffer-limit", "replica 100000 0 0", "replica 256mb 64mb 60")},
-		{"memory is nearly used up", "memory-full", Options{}, set("maxmemory", "2200000", "0")},
-		{"memory has no limit", "memory-unlimited", Options{Limits: strict}, func() func() { return func() {} }},
-		{"there are many clients", "clients-full", Options{}, func() func() {
-			r.all("CONFIG", "SET", "maxclients", "100")
-			var conns []*wire.Conn
-			for range 80 {
-				conn, err := wire.Dial(r.ctx, r.nodes[0].Addr())
-				if err != nil {
-					t.Fatal(err)
-				}
-				conns = append(conns, conn)
-			}
-			return func() {
-				for _, conn := range conns {
-					conn.Close()
-				}
-				r.all("CONFIG", "SET", "maxclients", "10000")
-			}
-		}},
-		{"one node has another option", "options-differ", Options{}, func() func() {
-			r.do(4, "CONFIG", "SET", "timeout", "300")
-			return func() { r.do(4, "CONFIG", "SET", "timeout", "0") }
-		}},
-		{"a node answers late", "node-timeout-short", Options{}, func() func() {
-			r.pause(6)
-			time.AfterFunc(700*time.Millisecond, func() { r.resume(6) })
-			return func() {}
-		}},
-		{"a cache cannot evict", "memory-no-policy", Options{}, func() func() {
-			r.all("CONFIG", "SET", "maxmemory", "100mb")
-			r.do(0, "SET", "{06S}", "v", "EX", "1000") // slot 0
-			return func() { r.all("CONFIG", "SET", "maxmemory", "0"); r.do(0, "DEL", "{06S}") }
-		}},
-		// https://github.com/redis/redis/issues/11534: a backlog that holds a moment of the writes.
-		{"many writes go to one slot", "backlog-short uneven", Options{}, func() func() {
-			r.all("CONFIG", "SET", "repl-backlog-size", "16384")
-			for batch := range 12 {
-				args := []string{"MSET"}
-				for i := range 1000 {
-					args = append(args, fmt.Sprintf("{06S}%d-%d", batch, i), strings.Repeat("v", 200))
-				}
-				r.do(0, args...)
-			}
-			return func() { r.all("CONFIG", "SET", "repl-backlog-size", "1048576") }
-		}},
-		{"a node loads its data", "node-loading",
-			Options{Accept: []string{"uneven", "backlog-short", "no-replica", "full-coverage", "state-fail",
-				"replica-cut-off", "bus-link-down"}}, func() func() {
-				r.do(5, "CLUSTER", "REPLICATE", r.ids[0]) // gets the 12,000 keys, which load slowly
-				for range 200 {
-					reply, err := target.Ask(r.ctx, r.nodes[5].Addr(), "DBSIZE")
-					if err != nil || reply.Text == "12000" {
-						break
-					}
-					time.Sleep(50 * time.Millisecond)
-				}
-				done := make(chan error, 1)
-				go func() { done <- r.nodes[5].(target.Restarter).Restart(r.ctx) }()
-				return func() {
-					if err := <-done; err != nil {
-						t.Fatal(err)
-					}
-					r.do(0, "FLUSHALL")
-					r.do(5, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.1")
-					r.do(5, "CLUSTER", "REPLICATE", r.ids[2])
-				}
-			}},
-		{"a node's bus port refuses connections", "bus-link-down",
-			Options{Accept: []string{"backlog-short"}}, func() func() {
-				r.all("CONFIG", "SET", "cluster-node-timeout", "60000")
-				r.do(6, "CONFIG", "SET", "cluster-announce-bus-port", "1")
-				return func() {
-					r.do(6, "CONFIG", "SET", "cluster-announce-bus-port", "0")
-					r.all("CONFIG", "SET", "cluster-node-timeout", fmt.Sprint(nodeTimeout))
-				}
-			}},
+	var all sync.WaitGroup // they mostly wait, so there may be more than -parallel allows
+	for name, stories := range map[string]func(*testing.T){
+		"options": optionStories, "replicas": replicaStories, "places": placeStories, "nodes": nodeStories,
+		"restarts": restartStories, "split": splitStory, "mixed": mixedStory, "certificate": certificateStory,
+		"slots":     func(t *testing.T) { slotStories(t, server("")) },
+		"databases": func(t *testing.T) { slotStories(t, "reference:cluster-databases=2") },
 	} {
-		began := time.Now()
-		undo := test.cause()
-		report := r.await(test.options, test.want)
-		undo()
-		r.await(Options{Accept: []string{"backlog-short", "uneven"}}, "") // the writes still count
-		t.Logf("%-55s %v", test.name, time.Since(began).Round(time.Millisecond))
-		for _, f := range report.Findings {
-			if f.What == "" || f.Why == "" || len(f.Do) == 0 || !strings.HasSuffix(f.Link, "#"+f.ID) {
-				t.Errorf("%s says too little: %+v", test.name, f)
-			}
-		}
+		all.Go(func() { t.Run(name, stories) })
 	}
-	r.loseNodes()
-	r.others()
+	all.Wait()
+	some := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
 	for _, id := range Rules() {
-		if !r.seen[id] {
+		if _, is := caused.Load(id); !is && !t.Failed() && !some {
 			t.Errorf("%s was caused by no test", id)
 		}
 	}
 }
 
-func (r *testCluster) pause(node int) {
-	if err := r.nodes[node].(target.Pauser).Pause(r.ctx); err != nil {
-		r.t.Error(err)
-	}
-}
+const library = "#!lua name=shop\nredis.register_function('price', function() return %d end)"
 
-func (r *testCluster) resume(node int) {
-	if err := r.nodes[node].(target.Pauser).Resume(r.ctx); err != nil {
-		r.t.Error(err)
-	}
-}
-
-// loseNodes causes the findings about lost nodes. It does not restore the cluster.
-func (r *testCluster) loseNodes() {
-	mild := Options{Accept: []string{"backlog-short"}}
-	r.pause(1)
-	r.pause(2) // without a majority, no node is marked as failed
-	r.await(mild, "node-suspected slots-down state-fail +no-replica +full-coverage +replica-cut-off +nodes-disagree "+
-		"+bus-link-down +replica-behind +node-unreachable")
-	r.resume(1)
-	r.resume(2)
-	r.await(mild, "")
-	if err := r.nodes[6].(target.Killer).Kill(r.ctx); err != nil {
-		r.t.Fatal(err)
-	}
-	r.await(mild, "node-failed")
-	// A primary forgets all others, and its replica takes over without the primary learning of it. Both then take the
-	// next epoch after the last one that all know. To resolve the collision, the node with the lesser id would have to
-	// change its epoch, but that node is cut off.
-	const old, heir = 0, 3
-	r.do(1, "CLUSTER", "BUMPEPOCH")
-	for range 200 {
-		if r.epoch(old) == r.epoch(1) && r.epoch(heir) == r.epoch(1) {
-			break
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-	for i, id := range r.ids {
-		if i != old {
-			r.do(old, "CLUSTER", "FORGET", id)
+func optionStories(t *testing.T) {
+	c := startCluster(t, t.Context(), server(""), 4)
+	c.form("no-replica", "full-coverage")
+	set := func(name, value string) func() { return func() { c.all("CONFIG", "SET", name, value) } }
+	fill := func(share float64) func() {
+		return func() {
+			for i := range 20 {
+				c.set(place{"0", fmt.Sprint(second, "large", i)}, strings.Repeat("v", 200_000))
+			}
+			c.all("CONFIG", "SET", "maxmemory", fmt.Sprintf("%.0f", numberIn(c.info(1, "used_memory"))/share))
 		}
 	}
-	r.do(heir, "CLUSTER", "FAILOVER", "TAKEOVER")
-	r.do(old, "CLUSTER", "BUMPEPOCH")
-	report, err := Check(r.ctx, []string{r.nodes[1].Addr()}, time.Second, mild)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	for _, id := range []string{"slots-contested", "epochs-collide", "nodes-disagree"} {
-		if r.seen[id] = true; !slices.Contains(ids(report), id) {
-			r.t.Errorf("a node that was replaced and does not know it: %s is not in %q", id, ids(report))
+	var dump string
+	var clients []*wire.Conn
+	c.tell(
+		story{name: "snapshots are off", cause: set("save", ""), want: "no-persistence", typed: true},
+		story{name: "a snapshot cannot be written", want: "save-failed", typed: true,
+			cause: func() {
+				dir, _ := c.do(0, "CONFIG", "GET", "dir").Get("dir")
+				dump = filepath.Join(dir.Text, "dump.rdb")
+				os.Remove(dump)
+				c.must(os.Mkdir(dump, 0o755))
+				c.do(0, "BGSAVE", "SCHEDULE")
+			},
+			byHand: func() { c.must(os.Remove(dump)) }},
+		story{name: "there are many clients", want: "clients-full", typed: true,
+			cause: func() {
+				set("maxclients", "100")()
+				for range 85 {
+					conn, err := wire.Dial(c.ctx, c.nodes[0].Addr())
+					c.must(err)
+					clients = append(clients, conn)
+				}
+			},
+			restore: func() {
+				for _, conn := range clients {
+					conn.Close()
+				}
+			}},
+		story{name: "one node has another option", want: "options-differ", says: `timeout is "300"`,
+			cause: func() { c.do(3, "CONFIG", "SET", "timeout", "300") }, byHand: set("timeout", "0")},
+		story{name: "one primary has other functions", want: "functions-differ", says: `"shop" is different`,
+			cause: func() {
+				for i := range 3 {
+					c.do(i, "FUNCTION", "LOAD", fmt.Sprintf(library, i/2))
+				}
+			},
+			byHand: func() { c.do(2, "FUNCTION", "LOAD", "REPLACE", fmt.Sprintf(library, 0)) }},
+		story{name: "a replica lacks a user", want: "users-differ", says: `"shop" is missing on ` + c.nodes[3].Addr(),
+			cause: func() {
+				c.all("ACL", "SETUSER", "shop", "on", ">secret", "+get")
+				c.do(3, "ACL", "DELUSER", "shop")
+			},
+			byHand: func() { c.do(3, "ACL", "SETUSER", "shop", "+get", "on", ">secret") }},
+		story{name: "primaries wait for replicas", cause: set("min-replicas-to-write", "1"), want: "writes-refused",
+			says: "NOREPLICAS", byHand: set("min-replicas-to-write", "0")},
+		story{name: "a cache cannot evict", want: "memory-no-policy",
+			cause: func() {
+				set("maxmemory", "100mb")()
+				c.do(2, "EVAL", "for i = 1, 500 do redis.call('SET', KEYS[1] .. i, 'v', 'EX', 9999) end",
+					"1", third+"e")
+			},
+			byHand: set("maxmemory-policy", "volatile-lru"), restore: set("maxmemory", "0")},
+		story{name: "memory has no limit", want: strings.TrimSpace(strings.Repeat("memory-unlimited ", 4)),
+			cause:  func() { c.limit(func(l *Limits) { l.MemoryShare = 1e-9 }) },
+			byHand: func() { c.options.Limits = Limits{} }},
+		story{name: "a full primary refuses writes", cause: fill(1.2), want: "memory-full", says: "refuses writes",
+			typed: true, restore: set("maxmemory", "0")},
+		story{name: "a cache is nearly full", want: "memory-full", says: "normal for a cache", typed: true,
+			cause: func() {
+				c.limit(func(l *Limits) { l.MemoryShare = 0.6 })
+				set("maxmemory-policy", "allkeys-lru")()
+				fill(0.7)()
+			},
+			restore: set("maxmemory", "0")},
+		story{name: "a node answers late", want: "node-timeout-short", typed: true,
+			cause: func() {
+				c.before = func() {
+					c.must(c.node(3).Pause(c.ctx))
+					time.AfterFunc(700*time.Millisecond, func() { c.node(3).Resume(c.ctx) })
+				}
+			},
+			byHand: func() { c.before = nil }},
+	)
+}
+
+func replicaStories(t *testing.T) {
+	c := startCluster(t, t.Context(), server(""), 7)
+	c.form()
+	set := func(name, value string) func() { return func() { c.all("CONFIG", "SET", name, value) } }
+	write := func() { // 30 MB pass through the first shard, and 6 MB stay
+		for i := range 150 {
+			c.set(place{"0", fmt.Sprint(first, "large", i%30)}, strings.Repeat("v", 200_000))
 		}
 	}
+	c.tell(
+		story{name: "a replica may not log in", want: "replica-cut-off", byHand: set("masterauth", ""),
+			cause: func() { set("masterauth", "wrong")(); c.do(1, "CLIENT", "KILL", "TYPE", "replica") }},
+		story{name: "a shard has lost its replica to another", want: "no-replica full-coverage", typed: true,
+			cause: func() { c.do(4, "CLUSTER", "REPLICATE", c.ids[0]) }},
+		story{name: "a replica stalls", want: "replica-behind",
+			cause: func() {
+				c.accept("node-unreachable")
+				c.limit(func(l *Limits) { l.ReplicaLag = 3 })
+				set("cluster-node-timeout", "60000")()
+				c.must(c.node(5).Pause(c.ctx))
+			},
+			byHand: func() { c.must(c.node(5).Resume(c.ctx)) }},
+		// https://github.com/redis/redis/issues/11534
+		story{name: "the backlog holds a moment of the writes, and has no room to grow", want: "backlog-short",
+			says:   "could evict keys",
+			cause:  func() { set("repl-backlog-size", "16384")(); set("maxmemory", "30mb")(); write() },
+			byHand: func() { c.accept("backlog-short") }, restore: set("maxmemory", "0")},
+		story{name: "replicas have little room", want: "replica-buffer", typed: true,
+			cause: func() {
+				c.accept("backlog-short")
+				write()
+				set("client-output-buffer-limit", "replica 16384 0 0")()
+			},
+			restore: set("client-output-buffer-limit", "replica 256mb 64mb 60")},
+		story{name: "the backlog has room to grow", cause: func() {}, want: "backlog-short", typed: true},
+		story{name: "a limit below the backlog is ignored",
+			cause: set("client-output-buffer-limit", "replica 1mb 0 0")},
+		story{name: "an idle primary has inherited its offset", cause: func() {
+			set("client-output-buffer-limit", "replica 256mb 64mb 60")()
+			set("repl-backlog-size", "16384")()
+			heir := 3
+			for !strings.HasSuffix(c.nodes[0].Addr(), ":"+c.info(heir, "master_port")) {
+				heir++
+			}
+			c.do(heir, "CLUSTER", "FAILOVER")
+			c.until("it has taken over", func() bool { return c.info(heir, "role") == "master" })
+			c.limit(func(l *Limits) { l.BacklogSeconds = 2 })
+		}},
+	)
 }
 
-func (r *testCluster) epoch(node int) string {
-	return wire.ParseInfo(r.do(node, "CLUSTER", "INFO").Text)["cluster_current_epoch"]
+func placeStories(t *testing.T) {
+	c := startCluster(t, t.Context(), server(""), 6)
+	host := func(node, number int) func() {
+		return func() { c.do(node, "CONFIG", "SET", "cluster-announce-ip", fmt.Sprint("127.0.0.", number)) }
+	}
+	for node, number := range []int{1, 2, 3, 2, 3, 1} {
+		host(node, number)()
+	}
+	c.form()
+	c.tell(
+		story{name: "a shard is on one host", cause: host(3, 1), want: "same-host", byHand: host(3, 2)},
+		story{name: "one zone has nearly everything", want: "same-zone majority-zone", says: "at least three zones",
+			cause: func() {
+				c.options.Zones = map[string]string{"127.0.0.1": "a", "127.0.0.2": "a", "127.0.0.3": "b"}
+			},
+			byHand: func() { c.options.Zones["127.0.0.2"] = "c" }},
+		story{name: "two primaries are on one host", cause: host(1, 1), want: "majority-host", typed: true},
+		story{name: "a node announces a port that is not its own", want: "node-unreachable",
+			cause:  func() { c.do(5, "CONFIG", "SET", "cluster-announce-port", "1") },
+			byHand: func() { c.do(5, "CONFIG", "SET", "cluster-announce-port", "0") }},
+		story{name: "a node's bus port refuses connections", want: "bus-link-down",
+			cause: func() {
+				c.all("CONFIG", "SET", "cluster-node-timeout", "8000")
+				c.accept("node-failed", "node-suspected")
+				c.do(5, "CONFIG", "SET", "cluster-announce-bus-port", "1")
+			},
+			byHand: func() { c.do(5, "CONFIG", "SET", "cluster-announce-bus-port", "0") }},
+	)
 }
 
-// others causes the findings of other kinds of clusters: mixed versions, slot statistics, certificates.
-func (r *testCluster) others() {
-	mixed := startTestCluster(r.t, "mix:reference+redis-server", 2)
-	mixed.do(0, "CLUSTER", "ADDSLOTSRANGE", "0", "16383")
-	mixed.meet(0, 1)
-	mixed.await(Options{}, "few-primaries versions-differ no-replica no-slots +options-differ")
-	limits := DefaultLimits()
-	limits.SlotCPU = 1e-9
-	mixed.do(0, "CONFIG", "SET", "cluster-slot-stats-enabled", "yes")
+// mixedStory has the reference and a real server with another set of commands.
+func mixedStory(t *testing.T) {
+	c := startCluster(t, t.Context(), "mix:reference+redis-server", 2)
+	c.options.Accept = []string{"no-replica", "no-slots", "options-differ"}
+	c.do(0, "CLUSTER", "ADDSLOTSRANGE", "0", "16383")
+	c.meet(0, 1)
+	c.await("few-primaries versions-differ")
+	c.limit(func(l *Limits) { l.SlotCPU = 1e-9 })
+	c.do(0, "CONFIG", "SET", "cluster-slot-stats-enabled", "yes")
 	for range 100 {
-		mixed.do(0, "SET", "key", "v")
+		c.do(0, "SET", "key", "v")
 	}
-	mixed.await(Options{Limits: limits}, "few-primaries versions-differ slot-hot no-replica no-slots +options-differ")
-	for id := range mixed.seen {
-		r.seen[id] = true
+	c.await("few-primaries slot-hot versions-differ")
+
+	c = startCluster(t, t.Context(), server(""), 1)
+	c.nodes = append(c.nodes, startCluster(t, t.Context(), server("--rename-command KEYS hidden"), 1).nodes...)
+	c.options.Accept = []string{"no-replica", "no-slots", "few-primaries"}
+	c.do(0, "CLUSTER", "ADDSLOTSRANGE", "0", "16383")
+	c.meet(0, 1)
+	if what := c.await("commands-differ").Findings[0].What; !strings.Contains(what, `"KEYS" is missing`) {
+		t.Error("a renamed command is not named: ", what)
 	}
-	ca := accesstest.NewAuthority(r.t)
-	cert, key := ca.Issue("server", time.Now().Add(10*24*time.Hour))
-	var flags access.Access
-	flags.TLS = accesstest.Trusting(r.t, ca)
-	secured, err := catalog.Parse(fmt.Sprintf(
+	for i := range 20 {
+		c.set(place{"0", fmt.Sprint("key", i)}, fmt.Sprint(i))
+	}
+	c.tell(story{name: "a primary has no slots", want: "no-slots", typed: true,
+		cause: func() {
+			c.options.Accept = []string{"no-replica", "full-coverage", "few-primaries", "commands-differ", "uneven"}
+		}})
+}
+
+func certificateStory(t *testing.T) {
+	ca := accesstest.NewAuthority(t)
+	cert, key := ca.Issue("server", time.Now().Add(10*time.Minute))
+	way := access.Access{TLS: accesstest.Trusting(t, ca), Files: []string{"--cacert", ca.File}}
+	c := startCluster(t, access.With(t.Context(), way), fmt.Sprintf(
 		"exec:redis-server --port 0 --tls-port {port} --cluster-port {busport} --cluster-enabled yes --dir {dir} "+
-			"--tls-auth-clients no "+
-			"--tls-cert-file %s --tls-key-file %s --tls-ca-cert-file %s", cert, key, ca.File), target.Env{})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	ctx := access.With(r.ctx, flags)
-	c, err := secured.Start(ctx, target.Topology{Nodes: 1})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	defer c.Close()
-	report, err := Check(ctx, []string{c.Nodes()[0].Addr()}, time.Second, Options{})
-	if err != nil || !slices.Contains(ids(report), "certificate-ends") {
-		r.t.Errorf("%v, %v", report, err)
-	}
-	r.seen["certificate-ends"] = true
+			"--tls-cluster yes --tls-auth-clients no --tls-cert-file %s --tls-key-file %s --tls-ca-cert-file %s",
+		cert, key, ca.File), 1)
+	c.options.Accept = []string{"no-replica", "few-primaries"}
+	c.tell(
+		story{name: "a new node has no slots", cause: func() { c.accept("certificate-ends") }, want: "slots-unserved",
+			typed: true, restore: func() { c.set(place{"0", "key"}, "value") }},
+		story{name: "a certificate ends", want: "certificate-ends", typed: true,
+			cause:  func() { c.limit(func(l *Limits) { l.Certificate = 20 * time.Minute }) },
+			byHand: func() { ca.Issue("server", time.Now().Add(time.Hour)) }},
+	)
 }
 
 // TestExplained compares the ids of findings with their documentation.

@@ -3,249 +3,176 @@ package check
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
-	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
-// busiest is how many slots SLOT-STATS returns for each node.
-const busiest = "5"
-
-// queries are sent to every node in one pipeline. Older or managed servers may refuse some of them. The first ones
-// have answers that change quickly.
-var queries = [][]string{
-	{"CLUSTER", "NODES"},
-	{"CLUSTER", "INFO"},
-	{"INFO"},
-	{"CONFIG", "GET", "*"},
-	{"CLUSTER", "SLOT-STATS", "ORDERBY", "CPU-USEC", "LIMIT", busiest, "DESC"},
-}
-
-// repeatedQueries is the number of queries that are sent again when a check is repeated.
-const repeatedQueries = 3
-
-// Look collects the facts of a cluster. It finds all nodes through the first address that answers. Connections use the
+// Look collects the facts of a cluster. It finds all nodes through the addresses that answer. Connections use the
 // access of ctx (access.With). Each node has limit to answer; a node that does not is part of the facts. An error means
 // that no node answers.
 func Look(ctx context.Context, addrs []string, limit time.Duration) (*Facts, error) {
 	return collect(ctx, addrs, limit, &Facts{salt: rand.Text()})
 }
 
-// collect queries all nodes. It reuses the slowly changing answers in before.
-func collect(ctx context.Context, addrs []string, limit time.Duration, before *Facts) (*Facts, error) {
-	began := time.Now()
-	l := &collector{limit: limit, salt: before.salt, asked: map[string]bool{}, before: map[string]*Node{}}
-	for i := range before.Nodes {
-		if n := &before.Nodes[i]; n.Trouble == "" && !n.Loading {
-			l.before[n.Addr] = n
-		}
-	}
-	var errs error
-	for _, addr := range addrs {
-		first, err := l.ask(ctx, addr)
-		if err != nil {
-			errs = errors.Join(errs, err)
-			continue
-		}
-		l.keep(first)
-		// nodes may know others that the first one does not
-		for unasked := l.unaskedNodes(); len(unasked) > 0; unasked = l.unaskedNodes() {
-			l.askAll(ctx, unasked)
-		}
-		return &Facts{Asked: addr, At: began, Took: time.Since(began), Nodes: l.nodes, salt: l.salt}, nil
-	}
-	return nil, errs
-}
-
 // collector collects the answers of all nodes.
 type collector struct {
-	limit time.Duration
-	salt  string // for the hashes that replace secrets
-	nodes []Node
-	asked map[string]bool // by id
-	// before has the nodes of the last check by address.
-	before map[string]*Node
+	limit   time.Duration
+	salt    string           // for the hashes that replace secrets
+	before  map[string]*Node // the answers of the last check, by address
+	answers map[string]*Node // by address, also of nodes that turn out to be in another cluster
 }
 
-func (l *collector) keep(n Node) {
-	l.nodes = append(l.nodes, n)
-	l.asked[n.ID] = true
-}
-
-// unaskedNodes returns known nodes that were not asked yet, and marks them as asked.
-func (l *collector) unaskedNodes() []wire.NodeLine {
-	var unasked []wire.NodeLine
-	for _, n := range l.nodes {
-		for _, line := range n.View {
-			if !l.asked[line.ID] && len(addressesOf(line)) > 0 &&
-				!line.HasFlag("handshake") && !line.HasFlag("noaddr") {
-				l.asked[line.ID] = true
-				unasked = append(unasked, line)
-			}
+// collect queries all nodes. It reuses the slowly changing answers in before.
+func collect(ctx context.Context, addrs []string, limit time.Duration, before *Facts) (*Facts, error) {
+	f := &Facts{At: time.Now(), salt: before.salt, password: access.Of(ctx).Password != ""}
+	l := &collector{limit: limit, salt: before.salt, before: before.answers, answers: map[string]*Node{}}
+	failure := l.askAll(ctx, addrs)
+	var first *Node // the one that knows most: another may be loading, or have lost its files
+	for _, addr := range addrs {
+		if n := l.answers[addr]; n.Trouble == "" && (first == nil || len(n.View) > len(first.View)) {
+			first = n
 		}
 	}
-	return unasked
+	if first == nil {
+		return nil, failure
+	}
+	members := l.members(first)
+	for unasked := l.unasked(members); len(unasked) > 0; unasked = l.unasked(members) {
+		_ = l.askAll(ctx, unasked) // a node that does not answer is a fact
+		members = l.members(first)
+	}
+	for _, addr := range addrs {
+		if n := l.answers[addr]; n.ID != "" && !slices.Contains(members, n) {
+			f.strangers = append(f.strangers, addr)
+		}
+	}
+	f.Asked, f.Nodes, f.answers, f.Took = first.Addr, l.nodes(members), l.answers, time.Since(f.At)
+	return f, nil
 }
 
-func (l *collector) askAll(ctx context.Context, unasked []wire.NodeLine) {
-	found := make([]Node, len(unasked))
+// askAll queries some addresses at the same time, and returns the errors of those that do not answer.
+func (l *collector) askAll(ctx context.Context, addrs []string) error {
+	answers, failures := make([]Node, len(addrs)), make([]error, len(addrs))
 	var asking sync.WaitGroup
-	for i, line := range unasked {
+	for i, addr := range addrs {
 		asking.Go(func() {
-			where := addressesOf(line)
-			n, err := l.ask(ctx, where[0])
-			if err != nil && len(where) > 1 {
-				if byName, nameErr := l.ask(ctx, where[1]); nameErr == nil {
-					n, err = byName, nil
-				}
+			if answers[i], failures[i] = l.ask(ctx, addr); failures[i] != nil {
+				answers[i] = Node{Addr: addr, Trouble: failures[i].Error()}
 			}
-			if err != nil {
-				n = Node{Addr: where[0], Trouble: err.Error()}
-			}
-			n.ID = line.ID // a node does not report it while loading
-			found[i] = n
 		})
 	}
 	asking.Wait()
-	l.nodes = append(l.nodes, found...)
+	for i, addr := range addrs {
+		l.answers[addr] = &answers[i]
+	}
+	return errors.Join(failures...)
+}
+
+// members returns the answers that come from the cluster of first: from nodes that know one of its nodes.
+func (l *collector) members(first *Node) []*Node {
+	members, known := []*Node{first}, map[string]bool{}
+	isKnown := func(line wire.NodeLine) bool { return known[line.ID] }
+	others := slices.Sorted(maps.Keys(l.answers))
+	for i := 0; i < len(members); i++ {
+		for _, line := range members[i].View {
+			known[line.ID] = true
+		}
+		others = slices.DeleteFunc(others, func(addr string) bool {
+			n := l.answers[addr]
+			if n != first && slices.ContainsFunc(n.View, isKnown) {
+				members = append(members, n)
+				return true
+			}
+			return false
+		})
+	}
+	return members
+}
+
+// unasked returns the addresses that are still to be tried: of nodes that have not answered, and those at which one
+// node looks for another in vain.
+func (l *collector) unasked(members []*Node) []string {
+	answered, unasked := map[string]bool{}, map[string]bool{}
+	for _, n := range members {
+		answered[n.ID] = true
+	}
+	for _, n := range members {
+		for _, line := range n.View {
+			if answered[line.ID] && !isLost(line) {
+				continue
+			}
+			for _, addr := range addressesOf(line) {
+				if l.answers[addr] == nil {
+					unasked[addr] = true
+				}
+				if l.answers[addr] == nil || l.answers[addr].Trouble == "" {
+					break
+				}
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(unasked))
+}
+
+// isLost reports whether the node that wrote a line has no contact with the node in it.
+func isLost(line wire.NodeLine) bool {
+	return !line.HasFlag("myself") && !line.HasFlag("handshake") &&
+		(!line.Connected || line.HasFlag("fail") || line.HasFlag("fail?") || line.HasFlag("noaddr"))
+}
+
+// nodes returns one Node for each id that was asked for.
+func (l *collector) nodes(members []*Node) (all []Node) {
+	listed := map[string]bool{"": true}
+	for _, n := range members {
+		if !listed[n.ID] {
+			all, listed[n.ID] = append(all, *n), true
+		}
+	}
+	for _, n := range members {
+		for _, line := range n.View {
+			if !listed[line.ID] && len(addressesOf(line)) > 0 {
+				all, listed[line.ID] = append(all, l.answerFor(line)), true
+			}
+		}
+	}
+	if len(all) == 0 {
+		return []Node{*members[0]}
+	}
+	return all
+}
+
+// answerFor returns what was found at the addresses of a node that has not answered with its id.
+func (l *collector) answerFor(line wire.NodeLine) Node {
+	where := addressesOf(line)
+	n := *l.answers[where[0]]
+	if byName := l.answers[where[len(where)-1]]; n.Trouble != "" && byName != nil && byName.Trouble == "" {
+		n = *byName
+	}
+	if n.ID != "" {
+		n = Node{Addr: n.Addr, Trouble: "another node answers at " + n.Addr, replaced: true}
+	}
+	n.ID = line.ID // Redis up to 7.4 does not tell its id while it loads
+	return n
 }
 
 // addressesOf returns the addresses of a node. In some networks, and with some certificates, only the host name works.
 func addressesOf(line wire.NodeLine) (all []string) {
+	if line.HasFlag("handshake") || line.HasFlag("noaddr") {
+		return nil
+	}
 	if line.Host != "" {
 		all = append(all, line.Addr)
 	}
 	if line.Hostname != "" && line.Hostname != "?" {
 		all = append(all, net.JoinHostPort(line.Hostname, strconv.Itoa(line.Port)))
-	}
-	return all
-}
-
-// ask sends all queries to one node.
-func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
-	ctx, cancel := context.WithTimeout(ctx, l.limit)
-	defer cancel()
-	conn, err := wire.Dial(ctx, addr)
-	if err != nil {
-		return Node{}, err
-	}
-	defer conn.Close()
-	n := Node{Addr: addr, Refused: map[string]string{}, CertificateEnds: conn.CertificateEnds()}
-	sent := time.Now()
-	first, err := conn.Do(ctx, "PING")
-	if err != nil {
-		err = conn.Explain(ctx, err)
-		if known := (*access.Trouble)(nil); errors.As(err, &known) {
-			return Node{}, known
-		}
-		return Node{}, fmt.Errorf("%s: %w", addr, err)
-	}
-	n.RoundTrip = time.Since(sent)
-	if err := target.Refusal(addr, first); err != nil {
-		return Node{}, err
-	}
-	asked, before := queries, l.before[addr]
-	if before != nil {
-		asked = queries[:repeatedQueries]
-	}
-	replies, err := conn.Pipeline(ctx, asked...)
-	if err != nil {
-		return Node{}, fmt.Errorf("%s: %w", addr, err)
-	}
-	for i, reply := range replies {
-		if reply.IsError() {
-			if err := target.Refusal(addr, reply); err != nil {
-				return Node{}, err
-			}
-			n.Loading = n.Loading || reply.ErrorCode() == "LOADING"
-			n.Refused[nameOf(asked[i])] = reply.Text
-		}
-	}
-	if n.Loading {
-		return n, nil
-	}
-	if replies[0].IsError() {
-		return Node{}, fmt.Errorf("CLUSTER NODES on %s returned %q", addr, replies[0].Text)
-	}
-	if n.View, err = wire.ParseNodes(replies[0].Text); err != nil {
-		return Node{}, fmt.Errorf("%s: %w", addr, err)
-	}
-	for i := range n.View {
-		if own := &n.View[i]; own.HasFlag("myself") {
-			n.ID = own.ID
-			if own.Host == "" { // it learns its own address from other nodes
-				own.Addr, own.Host = addr, hostOf(addr)
-			}
-		}
-	}
-	n.State, n.Info = wire.ParseInfo(replies[1].Text), wire.ParseInfo(replies[2].Text)
-	if before == nil {
-		n.Options, n.Busy = l.options(replies[3]), loads(replies[4], addr)
-		return n, nil
-	}
-	n.Options, n.Busy = before.Options, before.Busy
-	for _, query := range queries[repeatedQueries:] {
-		if words := before.Refused[nameOf(query)]; words != "" {
-			n.Refused[nameOf(query)] = words
-		}
-	}
-	return n, nil
-}
-
-// nameOf returns the command of a query with its subcommand.
-func nameOf(query []string) string { return strings.Join(query[:min(2, len(query))], " ") }
-
-func hostOf(addr string) string {
-	host, _, _ := net.SplitHostPort(addr)
-	return host
-}
-
-// secrets lists options whose values must not be shown.
-var secrets = []string{"requirepass", "masterauth", "primaryauth", "tls-key-file-pass", "tls-client-key-file-pass"}
-
-// options parses CONFIG GET. It returns nil if the command was refused.
-func (l *collector) options(reply wire.Value) map[string]string {
-	if reply.IsError() || len(reply.Items) == 0 {
-		return nil
-	}
-	all := make(map[string]string, len(reply.Items)/2)
-	for i := 0; i+1 < len(reply.Items); i += 2 {
-		all[reply.Items[i].Text] = reply.Items[i+1].Text
-	}
-	for _, name := range secrets {
-		if all[name] != "" {
-			hash := sha256.Sum256([]byte(l.salt + all[name]))
-			all[name] = "(hidden " + hex.EncodeToString(hash[:4]) + ")"
-		}
-	}
-	return all
-}
-
-// loads parses SLOT-STATS: pairs of a slot and its statistics.
-func loads(reply wire.Value, addr string) (all []SlotLoad) {
-	for _, item := range reply.Items {
-		if len(item.Items) != 2 {
-			continue
-		}
-		slot, _ := item.Items[0].Int()
-		keys, _ := item.Items[1].Get("key-count")
-		cpu, _ := item.Items[1].Get("cpu-usec")
-		count, _ := keys.Int()
-		micros, _ := cpu.Int()
-		if micros > 0 {
-			took := time.Duration(micros) * time.Microsecond
-			all = append(all, SlotLoad{int(slot), addr, count, took, took.Seconds()})
-		}
 	}
 	return all
 }

@@ -1,10 +1,12 @@
 // Package check examines whether a running cluster is healthy. It only reads.
 //
-//	collect.go   queries all nodes at the same time; the only file that uses the network or the clock
+//	collect.go   finds all nodes
+//	ask.go       queries one node; examine.go follows up on its answers. No other file uses the network
 //	facts.go     the replies of the nodes
 //	view.go      combines all replies into one view of the cluster
 //	findings.go  the type of a finding, and the list of all rules
 //	rules_*.go   the rules, one function each
+//	commands.go  writes the commands that findings propose
 //	lose.go      predicts the loss of nodes
 //	report.go    the report; text.go, metrics.go and page.go render it
 //
@@ -24,7 +26,10 @@ type Facts struct {
 	Took  time.Duration
 	Nodes []Node
 
-	salt string // for the hashes that replace secrets
+	salt      string           // for the hashes that replace secrets
+	password  bool             // the nodes were asked with one
+	answers   map[string]*Node // by the address that was tried
+	strangers []string         // given addresses of nodes that are not in this cluster
 }
 
 // Node has the answers of one node, or why it did not answer.
@@ -46,6 +51,33 @@ type Node struct {
 
 	// Deprecated: Links is empty. View says which links are up; CLUSTER LINKS has a very long answer in large clusters.
 	Links []Link
+
+	ip       string // of Addr; only known if the node has lost contact with another
+	replaced bool   // another node answers at its address
+	installed
+	rates rates
+	keys  *slotKeys // nil: they were not counted
+	moves moves
+}
+
+// installed is what applications need on a node besides keys: hashes of definitions by name; nil if unknown.
+type installed struct{ libraries, users, modules, commands map[string]string }
+
+// rates are per second, at the moment.
+type rates struct{ commands, written float64 }
+
+// slotKeys says where a primary has keys outside its own slots, in all databases together.
+type slotKeys struct {
+	foreign map[int]int64 // by slot
+	hidden  int64         // in slots that the node does not name: Redis 8.4 and later count only in their own
+}
+
+// moves has the signs of slots that are being moved.
+type moves struct {
+	operations []string // of controllers, which move slots to this node
+	atomic     bool     // an atomic migration runs
+	calls      string   // how often MIGRATE was called; only known while a slot is open
+	advancing  bool     // that has changed since an earlier check
 }
 
 // Link is a connection of the cluster bus.

@@ -2,10 +2,7 @@ package check
 
 import (
 	"cmp"
-	"fmt"
-	"net"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -29,13 +26,18 @@ type Finding struct {
 	Why      string   `json:"why"`
 	// Sure explains any uncertainty.
 	Sure string `json:"sure,omitempty"`
-	// Do lists commands to type, or instructions.
+	// How says in words what to do, and what is at stake.
+	How string `json:"how,omitempty"`
+	// Do lists the commands that resolve the finding, to be typed as they are and in this order. None loses a key.
 	Do    []string `json:"do,omitempty"`
 	Nodes []string `json:"nodes,omitempty"`
 	Link  string   `json:"link"`
 
 	key       string // identifies the same finding in the next check
 	momentary bool   // depends on a momentary value, so it may disappear whatever the rule says
+	// explains lists nodes whose further symptoms are not reported, so that one cause is one finding.
+	explains []string
+	stops    bool // it explains why nodes refuse to serve
 }
 
 // Page is the address of the documentation of findings, each under its id.
@@ -50,9 +52,10 @@ type rule struct {
 	find      func(*clusterView) []Finding
 }
 
-// rules returns all rules in the order in which findings are shown.
+// rules returns all rules in the order in which findings are shown. Causes come before their symptoms.
 func rules() []rule {
-	return slices.Concat(servingRules(), replicaRules(), placeRules(), loadRules(), optionRules())
+	return slices.Concat(nodeRules(), slotRules(), servingRules(), replicaRules(), placeRules(), loadRules(),
+		optionRules(), installedRules())
 }
 
 // Rules returns the ids of all findings.
@@ -69,6 +72,8 @@ type Options struct {
 	Zones map[string]string
 	// CLI has the connection options of redis-cli for suggested commands: "--tls --cacert ca.crt".
 	CLI string
+	// Program is the command that runs clusterspec, if that is not its name.
+	Program string
 	// Accept lists ids of findings to leave out.
 	Accept []string
 	// Limits has the thresholds; the zero value means DefaultLimits.
@@ -107,12 +112,19 @@ func (o *Options) zoneOf(m *member) string {
 // applyRules returns the findings of all rules, the worst first.
 func applyRules(p *clusterView) (found []Finding) {
 	for _, r := range rules() {
-		if slices.Contains(p.options.Accept, r.id) {
+		if slices.Contains(p.options.Accept, r.id) || p.isBlind() && r.id != "node-loading" {
 			continue
 		}
 		for _, f := range r.find(p) {
 			f.ID, f.Why, f.Link = r.id, r.why, Page+"#"+r.id
 			f.key = r.id + " " + f.key
+			for _, id := range f.explains {
+				p.byID[id].explained = true
+			}
+			p.stopped = p.stopped || f.stops
+			if p.password && len(f.Do) > 0 {
+				f.How += "; the commands take the password from REDISCLI_AUTH"
+			}
 			found = append(found, f)
 		}
 	}
@@ -126,27 +138,19 @@ func (f *Finding) isTransient() bool {
 	return f.momentary || i >= 0 && rules()[i].transient
 }
 
-// cli returns a redis-cli command line for a node.
-func (p *clusterView) cli(m *member, format string, args ...any) string {
-	return p.cliTo(m.Addr, format, args...)
+// confirms reports whether an earlier finding is this one, or an earlier stage of it: a node that dies is unreachable,
+// then suspected, then failed.
+func (f *Finding) confirms(later *Finding) bool {
+	return f.key == later.key || f.ID != later.ID && f.Severity != Advice &&
+		slices.ContainsFunc(f.explains, func(id string) bool { return slices.Contains(later.explains, id) })
 }
 
-func (p *clusterView) cliTo(addr, format string, args ...any) string {
-	host, port, _ := net.SplitHostPort(addr)
-	return strings.Join(strings.Fields("redis-cli -h "+host+" -p "+port+" "+p.options.CLI), " ") + " " +
-		fmt.Sprintf(format, args...)
-}
-
-// manager returns a redis-cli --cluster command line.
-func (p *clusterView) manager(command string) string {
-	return strings.TrimSpace("redis-cli --cluster " + command + " " + p.Asked + " " + p.options.CLI)
-}
-
-// call returns the command line that sends a command to every node. The command comes before the options, because
-// redis-cli --cluster ignores arguments after them.
-func (p *clusterView) call(format string, args ...any) string {
-	return strings.TrimSpace("redis-cli --cluster call " + p.Asked + " " + fmt.Sprintf(format, args...) + " " +
-		p.options.CLI)
+// idsOf returns the ids of nodes.
+func idsOf(members ...*member) (all []string) {
+	for _, m := range members {
+		all = append(all, m.ID)
+	}
+	return all
 }
 
 // addrs returns the addresses of nodes.

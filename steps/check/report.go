@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -77,7 +76,7 @@ func Check(ctx context.Context, addrs []string, limit time.Duration, o Options) 
 		again := Judge(facts, o)
 		again.Findings = slices.DeleteFunc(again.Findings, func(f Finding) bool {
 			return f.isTransient() &&
-				!slices.ContainsFunc(r.Findings, func(before Finding) bool { return before.key == f.key })
+				!slices.ContainsFunc(r.Findings, func(before Finding) bool { return before.confirms(&f) })
 		})
 		r = again
 	}
@@ -117,13 +116,21 @@ func Judge(f *Facts, o Options) *Report {
 		row := Shard{
 			Primary: m.Addr, ID: m.ID, Zone: m.zone, Replicas: append([]string{}, addrs(s.replicas...)...),
 			Slots: m.SlotCount(), Keys: m.keys(),
-			Bytes: int64(m.number("used_memory")), Ops: int64(m.number("instantaneous_ops_per_sec")),
+			Bytes: int64(m.number("used_memory")), Ops: int64(m.rates().commands),
 		}
 		r.Keys += row.Keys
 		r.Bytes += row.Bytes
 		r.Shards = append(r.Shards, row)
 	}
 	return r
+}
+
+// rates returns the current rates of a node.
+func (m *member) rates() rates {
+	if !m.answers() {
+		return rates{}
+	}
+	return m.facts.rates
 }
 
 // keys returns the number of keys on the node.
@@ -136,16 +143,8 @@ func (m *member) keyspace(field string) (sum int64) {
 	if !m.answers() {
 		return 0
 	}
-	for name, value := range m.facts.Info {
-		if !strings.HasPrefix(name, "db") {
-			continue
-		}
-		for _, pair := range strings.Split(value, ",") {
-			if number, is := strings.CutPrefix(pair, field+"="); is {
-				n, _ := strconv.ParseInt(number, 10, 64)
-				sum += n
-			}
-		}
+	for _, n := range databases(m.facts.Info, field) {
+		sum += n
 	}
 	return sum
 }
@@ -153,10 +152,13 @@ func (m *member) keyspace(field string) (sum int64) {
 // unjudged lists the commands that nodes refused, once for equal errors.
 func (p *clusterView) unjudged() (all []string) {
 	skipped := map[string]string{
-		"CONFIG GET":         "options were not checked",
-		"INFO":               "versions, replication, memory and load were not checked",
-		"CLUSTER INFO":       "cluster_state was not checked",
-		"CLUSTER SLOT-STATS": "", // only newer versions have it
+		"CONFIG GET":    "options were not checked",
+		"INFO":          "versions, replication, memory and load were not checked",
+		"CLUSTER INFO":  "cluster_state was not checked",
+		countKeysInSlot: "keys in slots of other nodes were not looked for",
+		"FUNCTION LIST": "functions were not compared",
+		"ACL LIST":      "users were not compared",
+		"MODULE LIST":   "modules were not compared",
 	}
 	for _, m := range p.running() {
 		for command, reply := range m.facts.Refused {
@@ -168,9 +170,15 @@ func (p *clusterView) unjudged() (all []string) {
 		}
 	}
 	slices.Sort(all)
-	if len(p.members) > 1 && p.onOneHost() {
-		line := "all nodes are on one host, " + p.members[0].place() + ": the effect of losing a host was not checked"
-		if isLoopback(p.members[0].Host) {
+	for _, addr := range p.strangers {
+		all = append(all, addr+" was not checked: it is not in the cluster of "+p.Asked)
+	}
+	if p.isBlind() {
+		all = append(all, "the cluster was not checked: give the address of a node that is not loading")
+	}
+	if hosts := p.hosts(); len(p.members) > 1 && len(hosts) == 1 {
+		line := "all nodes are on one host, " + hosts[0] + ": the effect of losing a host was not checked"
+		if isLoopback(hosts[0]) {
 			line = "all nodes are on this machine: the effect of losing a host was not checked"
 		}
 		all = append(all, line)
@@ -194,6 +202,9 @@ func (r *Report) WriteJSON(w io.Writer) error {
 
 // summary describes the cluster in one line.
 func (r *Report) summary() string {
+	if r.Nodes == 0 {
+		return "no view of the cluster"
+	}
 	parts := []string{strings.Join(r.Versions, ", "), count(r.Nodes, "node"), count(len(r.Shards), "shard")}
 	if r.Served < wire.Slots {
 		parts = append(parts, fmt.Sprintf("%d of %d slots", r.Served, wire.Slots))

@@ -2,6 +2,8 @@ package check
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -19,25 +21,61 @@ func loadRules() []rule {
 	}
 }
 
-func memoryFull(p *clusterView) (found []Finding) {
+// machineShare is how much of a machine's memory a node may use; the rest is for forks, buffers and fragmentation.
+const machineShare = 0.75
+
+// room returns how many more bytes a node can use without reaching maxmemory or its share of the machine.
+func (m *member) room() float64 {
+	limit := machineShare * m.number("total_system_memory")
+	if most := m.number("maxmemory"); most > 0 && (limit == 0 || most < limit) {
+		limit = most
+	}
+	return limit - m.number("used_memory")
+}
+
+// evicts reports whether a node has keys that it may evict.
+func (m *member) evicts() bool {
+	policy := m.info("maxmemory_policy")
+	return strings.HasPrefix(policy, "allkeys") || strings.HasPrefix(policy, "volatile") && m.expiring() > 0
+}
+
+// memoryFull reports all nodes in one finding, with the numbers of the one that is worst off.
+func memoryFull(p *clusterView) []Finding {
+	var full []*member
+	var f Finding
+	wanted := 0.0
 	for _, m := range p.running() {
-		used, limit := m.number("used_memory"), m.number("maxmemory")
+		used, limit := m.number("used_memory")-m.number("mem_not_counted_for_evict"), m.number("maxmemory")
 		if limit == 0 || used < limit*p.options.Limits.MemoryShare {
 			continue
 		}
-		f := Finding{
-			Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf(
-				"%s uses %s of its maxmemory of %s; the policy is %s",
-				m.Addr, size(used), size(limit), m.info("maxmemory_policy")),
-			Do: []string{"add shards, or raise the " +
-				"limit: " + p.cli(m, "CONFIG SET maxmemory %.0fmb", 1.5*limit/(1<<20))},
+		own := Finding{Severity: Risk, What: fmt.Sprintf("%s uses %s of its maxmemory of %s; the policy is %s",
+			m.Addr, size(used), size(limit), m.info("maxmemory_policy"))}
+		switch {
+		case m.evicts():
+			own.Severity, own.Sure = Advice, "this is normal for a cache"
+		case used >= limit && m.isPrimary():
+			own.Severity, own.What = Problem, own.What+", so it refuses writes"
 		}
-		if m.info("maxmemory_policy") != "noeviction" {
-			f.Severity, f.Sure = Advice, "this is normal for a cache"
+		if len(full) == 0 || own.Severity.rank() < f.Severity.rank() {
+			f = own
 		}
-		found = append(found, f)
+		full, wanted = append(full, m), max(wanted, 1.5*used, 1.5*limit)
 	}
-	return found
+	if len(full) == 0 {
+		return nil
+	}
+	if f.Nodes = addrs(full...); len(full) > 1 {
+		f.What += fmt.Sprintf("; %d nodes are full: %s", len(full), names(full))
+	}
+	f.How = "add shards or memory: the machines are too small for a higher limit, or do not tell their size"
+	if !slices.ContainsFunc(p.running(), func(m *member) bool {
+		return wanted > machineShare*m.number("total_system_memory")
+	}) {
+		f.How = "add shards or, if the machines and containers have room, raise the limit" + inFilesToo
+		f.Do = p.raise("maxmemory", wanted)
+	}
+	return []Finding{f}
 }
 
 func memoryUnlimited(p *clusterView) (found []Finding) {
@@ -49,26 +87,35 @@ func memoryUnlimited(p *clusterView) (found []Finding) {
 		found = append(found, Finding{
 			Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf(
 				"%s uses %s of the machine's %s, and has no maxmemory", m.Addr, size(used), size(system)),
-			Do: []string{p.cli(m, "CONFIG SET maxmemory %.0fmb", system*0.75/(1<<20))},
+			How: "add shards or memory before you set maxmemory: a limit below what it uses " +
+				"evicts keys or stops writes",
 		})
 	}
 	return found
 }
 
-func clientsFull(p *clusterView) (found []Finding) {
+func clientsFull(p *clusterView) []Finding {
+	var full []*member
+	most, limit := 0.0, 0.0
 	for _, m := range p.running() {
 		// maxclients includes the links of the bus
-		clients, limit := m.number("connected_clients")+m.number("cluster_connections"), m.number("maxclients")
-		if limit == 0 || clients < limit*p.options.Limits.ClientShare {
+		clients, own := m.number("connected_clients")+m.number("cluster_connections"), m.number("maxclients")
+		if own == 0 || clients < own*p.options.Limits.ClientShare {
 			continue
 		}
-		found = append(found, Finding{
-			Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf("%s has %.0f clients of at most %.0f", m.Addr, clients,
-				limit),
-			Do: []string{p.cli(m, "CLIENT LIST"), p.cli(m, "CONFIG SET maxclients %.0f", 2*limit)},
-		})
+		if full = append(full, m); clients > most {
+			most, limit = clients, own
+		}
 	}
-	return found
+	if len(full) == 0 {
+		return nil
+	}
+	return []Finding{{
+		Severity: Risk, Nodes: addrs(full...),
+		What: fmt.Sprintf("%.0f of at most %.0f connections are in use on %s", most, limit, names(full)),
+		How:  "look for leaked connections in CLIENT LIST, or raise the limit" + inFilesToo,
+		Do:   p.raise("maxclients", 2*max(most, limit)),
+	}}
 }
 
 // requests is the only measure that changes from one moment to the next.
@@ -91,12 +138,12 @@ func measures(l Limits) []struct {
 		{"slots", 0, func(m *member) float64 { return float64(m.SlotCount()) }, plain},
 		{"keys", l.EvenKeys, func(m *member) float64 { return float64(m.keys()) }, plain},
 		{"of memory", l.EvenBytes, func(m *member) float64 { return m.number("used_memory") }, size},
-		{requests, l.EvenOps, func(m *member) float64 { return m.number("instantaneous_ops_per_sec") }, plain},
+		{requests, l.EvenOps, func(m *member) float64 { return m.rates().commands }, plain},
 	}
 }
 
 func uneven(p *clusterView) (found []Finding) {
-	if len(p.shards) < 2 {
+	if len(p.shards) < 2 || !p.seesAllSlots() {
 		return nil
 	}
 	for _, measure := range measures(p.options.Limits) {
@@ -118,11 +165,11 @@ func uneven(p *clusterView) (found []Finding) {
 			key: measure.what + fullest.ID, momentary: measure.what == requests,
 			What: fmt.Sprintf("%s has %s %s, %.1f times the average per shard", fullest.Addr,
 				measure.text(most), measure.what, most/mean),
-			Do: []string{p.manager("rebalance")},
+			How: "move slots to the other shards", Do: []string{p.ctl("rebalance")},
 		}
 		if measure.what != "slots" {
-			f.Do = []string{"look for large or busy keys: " + p.cli(fullest, "--bigkeys"),
-				"or move slots away: " + p.manager("reshard")}
+			f.Do, f.How = nil, "look for large or busy keys with redis-cli --bigkeys or --hotkeys; if they are "+
+				"in many slots, use clusterspec ctl rebalance with --by keys, memory or load"
 		}
 		found = append(found, f)
 	}
@@ -134,17 +181,16 @@ func (p *clusterView) unevenAt() float64 {
 	return min(p.options.Limits.Uneven, 1+float64(len(p.shards)-1)/2)
 }
 
-func noSlots(p *clusterView) (found []Finding) {
-	for _, m := range p.running() {
-		if m.isPrimary() && m.SlotCount() == 0 && len(p.shards) > 0 {
-			found = append(found, Finding{
-				Severity: Advice, Nodes: addrs(m), key: m.ID, What: m.Addr + " is a primary without slots",
-				Do: []string{"give it slots: " + p.manager("rebalance") + " --cluster-use-empty-masters",
-					"or make it a replica: " + p.cli(m, "CLUSTER REPLICATE %s", p.shards[0].primary.ID)},
-			})
-		}
+func noSlots(p *clusterView) []Finding {
+	idle := only(unexplained(p.primaries()), func(m *member) bool { return m.SlotCount() == 0 })
+	if len(idle) == 0 || len(p.shards) == 0 {
+		return nil
 	}
-	return found
+	return []Finding{{
+		Severity: Advice, Nodes: addrs(idle...), key: names(idle), What: "no slots are assigned to " + names(idle),
+		How: "remove what you do not need, make it a replica with CLUSTER REPLICATE, or spread the slots over all",
+		Do:  []string{p.ctl("rebalance")},
+	}}
 }
 
 func slotHot(p *clusterView) (found []Finding) {
@@ -156,8 +202,7 @@ func slotHot(p *clusterView) (found []Finding) {
 					Severity: Risk, Nodes: addrs(m), key: fmt.Sprint(s.Slot),
 					What: fmt.Sprintf("slot %d keeps %s busy %.0f %% of the time; it has %s", s.Slot, m.Addr,
 						100*share, count(int(s.Keys), "key")),
-					Do: []string{p.cli(m, "CLUSTER GETKEYSINSLOT %d 10", s.Slot),
-						"spread the load over several keys without a common {tag}"},
+					How: "spread the load over several keys without a common {tag}; CLUSTER GETKEYSINSLOT lists them",
 				})
 			}
 		}

@@ -41,7 +41,7 @@ func versionsDiffer(p *clusterView) []Finding {
 		parts = append(parts, fmt.Sprintf("%s on %s", v, names(byVersion[v])))
 	}
 	return []Finding{{Severity: Risk, What: "the nodes have different versions: " + strings.Join(parts, ", "),
-		Sure: "this is normal during an upgrade", Do: []string{"finish the upgrade"}}}
+		Sure: "this is normal during an upgrade", How: "finish the upgrade"}}
 }
 
 // version returns the server's name and version: "redis 7.0.15", "valkey 9.1.0".
@@ -52,6 +52,12 @@ func (m *member) version() string {
 		return ""
 	}
 	return server + " " + version
+}
+
+// isBeforeRedis7 reports whether the node is known to be older than Redis 7.0.
+func (m *member) isBeforeRedis7() bool {
+	version := numberIn(m.info("redis_version"))
+	return version > 0 && version < 7
 }
 
 // perNodeOptions lists options that differ between nodes by nature, or that duplicate another option. A name that ends
@@ -123,8 +129,8 @@ func optionsDiffer(p *clusterView) []Finding {
 	slices.Sort(outliers)
 	return []Finding{{
 		Severity: Risk, Nodes: slices.Compact(outliers), What: strings.Join(parts, "; "),
-		Do: []string{p.call("CONFIG SET %s VALUE", differ[0]),
-			"and update the configuration files, or run CONFIG REWRITE on each node"},
+		How: "decide which value is right, and set it with CONFIG SET and in the configuration files; a lower " +
+			"maxmemory or another maxmemory-policy can evict keys",
 	}}
 }
 
@@ -144,33 +150,33 @@ func isOlderName(name string, values map[string]map[string][]*member) bool {
 	return false
 }
 
-// nodeTimeoutShort compares the node timeout with the longest known delays of each node.
-func nodeTimeoutShort(p *clusterView) (found []Finding) {
+// nodeTimeoutShort compares the node timeout with the longest known delay of any node.
+func nodeTimeoutShort(p *clusterView) []Finding {
+	var slow []*member
+	f, longest := Finding{Severity: Risk, How: "raise the node timeout" + inFilesToo}, time.Duration(0)
 	for _, m := range p.running() {
-		millis := numberIn(m.option("cluster-node-timeout"))
-		timeout := time.Duration(millis) * time.Millisecond
+		timeout := time.Duration(numberIn(m.option("cluster-node-timeout"))) * time.Millisecond
 		fork := time.Duration(m.number("latest_fork_usec")) * time.Microsecond
-		switch {
-		case timeout == 0:
-		case fork > timeout/2:
-			found = append(found, Finding{
-				Severity: Risk, Nodes: addrs(m), What: fmt.Sprintf(
-					"%s stalled for %v during its last fork, and its node timeout is %v", m.Addr,
-					fork.Round(time.Millisecond), timeout),
-				Do: []string{p.call("CONFIG SET cluster-node-timeout %d", 4*fork.Milliseconds())},
-			})
-		case m.facts.RoundTrip > timeout/2:
-			found = append(found, Finding{
-				Severity: Risk, Nodes: addrs(m),
-				What: fmt.Sprintf("%s took %v to answer PING, and its node timeout is %v",
-					m.Addr, m.facts.RoundTrip.Round(time.Millisecond), timeout),
-				Sure: "measured only once, from this machine",
-				Do: []string{p.cli(m, "--latency"),
-					p.call("CONFIG SET cluster-node-timeout %d", 4*m.facts.RoundTrip.Milliseconds())},
-			})
+		delay := max(fork, m.facts.RoundTrip).Round(time.Millisecond)
+		if timeout == 0 || delay <= timeout/2 {
+			continue
 		}
+		if slow = append(slow, m); delay < longest {
+			continue
+		}
+		longest = delay
+		f.What, f.Sure = fmt.Sprintf("%s stalled for %v during its last fork", m.Addr, delay), ""
+		if fork < m.facts.RoundTrip {
+			f.What = fmt.Sprintf("%s took %v to answer PING", m.Addr, delay)
+			f.Sure = "measured only once, from this machine"
+		}
+		f.What += fmt.Sprintf(", and its node timeout is %v", timeout)
 	}
-	return found
+	if len(slow) == 0 {
+		return nil
+	}
+	f.Nodes, f.Do = addrs(slow...), p.raise("cluster-node-timeout", float64(4*longest.Milliseconds()))
+	return []Finding{f}
 }
 
 func numberIn(text string) float64 {
@@ -199,7 +205,8 @@ func memoryNoPolicy(p *clusterView) []Finding {
 			"maxmemory is set and maxmemory-policy is noeviction on %s, where nearly all keys expire",
 			names(caches)),
 		Sure: "noeviction is correct if the data must not be lost",
-		Do:   []string{p.call("CONFIG SET maxmemory-policy allkeys-lru")},
+		How: "if it is a cache, set maxmemory-policy to volatile-lru: a full node then deletes keys that have an " +
+			"expiry, before their time",
 	}}
 }
 
@@ -216,8 +223,12 @@ func certificateEnds(p *clusterView) (found []Finding) {
 			Severity: Risk, Nodes: addrs(members...), key: end.String(),
 			What: fmt.Sprintf("the certificate of %s expires in %s, on %s", names(members), days(end.Sub(p.At)),
 				end.UTC().Format("2 January 2006 15:04 UTC")),
-			Do: []string{"replace the certificate files, then " + p.cli(members[0], "CONFIG SET tls-cert-file %s",
-				orElse(members[0].option("tls-cert-file"), "FILE"))},
+			How: "replace the certificate files, then make the nodes load them by setting tls-cert-file again",
+		}
+		for _, m := range members {
+			if file := m.option("tls-cert-file"); file != "" {
+				f.Do = append(f.Do, p.cli(m, "CONFIG", "SET", "tls-cert-file", file))
+			}
 		}
 		if end.Before(p.At) {
 			f.Severity, f.What = Problem,

@@ -26,7 +26,17 @@ func placeRules() []rule {
 
 // onOneHost reports whether all nodes have the same address, as in a test cluster on one machine.
 func (p *clusterView) onOneHost() bool {
-	return !slices.ContainsFunc(p.members, func(m *member) bool { return m.place() != p.members[0].place() })
+	return len(p.hosts()) < 2
+}
+
+// hosts returns the hosts of the nodes that have an address.
+func (p *clusterView) hosts() (all []string) {
+	for _, m := range p.members {
+		if m.place() != "" && !slices.Contains(all, m.place()) {
+			all = append(all, m.place())
+		}
+	}
+	return all
 }
 
 func (m *member) hostPlace() string { return m.place() }
@@ -62,7 +72,8 @@ func (p *clusterView) together(place func(*member) string, what string, skip boo
 		Severity: Risk, Nodes: addrs(all...), What: fmt.Sprintf(
 			"%s entirely in one %s: %s", isOrAre(len(where), "shard"), what,
 			strings.Join(where[:min(3, len(where))], "; ")),
-		Do: []string{"swap replicas: " + p.cli(all[1], "CLUSTER REPLICATE ID-OF-A-PRIMARY-ELSEWHERE")},
+		How: "add a replica in another " + what + ", or swap replicas of two shards with CLUSTER REPLICATE; " +
+			"a replica discards its data then, so its primary has the only copy until the other is synchronized",
 	}}
 }
 
@@ -92,19 +103,39 @@ func (p *clusterView) majority(place func(*member) string, what string, skip boo
 				Severity: Risk, Nodes: addrs(in[here]...), key: here,
 				What: fmt.Sprintf("%d of %d primaries are in %s %s: losing it leaves %d, but a majority is %d",
 					len(in[here]), len(p.shards), what, here, left, p.quorum()),
-				Do: []string{"fail over to replicas in other locations"},
+				How: "spread the primaries over at least three " + what + "s",
 			}
-			for _, s := range p.shards {
-				for _, r := range p.workingReplicas(s) {
-					if place(s.primary) == here && place(r) != here {
-						f.Do = []string{p.cli(r, "CLUSTER FAILOVER")}
-					}
-				}
+			for _, r := range p.successors(place, here, in) {
+				f.How, f.Do = "fail over to replicas elsewhere", append(f.Do, p.cli(r, "CLUSTER", "FAILOVER"))
 			}
 			found = append(found, f)
 		}
 	}
 	return found
+}
+
+// successors returns replicas that, as primaries, leave a majority after the loss of any one place; nil if there are
+// not enough. in has the primaries by place.
+func (p *clusterView) successors(place func(*member) string, crowded string, in map[string][]*member) (all []*member) {
+	most, primaries := len(p.shards)-p.quorum(), map[string]int{}
+	for here := range in {
+		primaries[here] = len(in[here])
+	}
+	for _, s := range p.shards {
+		i := slices.IndexFunc(s.replicas, func(r *member) bool {
+			return r.follows() && place(r) != "" && primaries[place(r)] < most
+		})
+		// a failover would lose the state of open slots
+		if i >= 0 && place(s.primary) == crowded && primaries[crowded] > most && len(s.primary.Open) == 0 {
+			all = append(all, s.replicas[i])
+			primaries[crowded]--
+			primaries[place(s.replicas[i])]++
+		}
+	}
+	if primaries[crowded] > most {
+		return nil
+	}
+	return all
 }
 
 // quorum returns how many primaries must agree.
@@ -117,8 +148,7 @@ func fewPrimaries(p *clusterView) []Finding {
 	return []Finding{{
 		Severity: Risk, What: fmt.Sprintf(
 			"the cluster has only %s: no replica can take over if a primary fails", count(len(p.shards), "shard")),
-		Do: []string{"start more nodes, then " + p.manager("add-node NEW:PORT") + " and " + p.manager("rebalance") +
-			" --cluster-use-empty-masters"},
+		How: "start empty nodes, add them with clusterspec ctl add, and give them slots with clusterspec ctl rebalance",
 	}}
 }
 

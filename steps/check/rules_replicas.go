@@ -1,7 +1,9 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,9 +39,10 @@ func (p *clusterView) workingReplicas(s *shard) []*member {
 	return slices.DeleteFunc(slices.Clone(s.replicas), func(m *member) bool { return !p.working(m) })
 }
 
+// unprotected returns the primaries without a working replica, unless another finding says why.
 func (p *clusterView) unprotected() (all []*member) {
 	for _, s := range p.shards {
-		if len(p.workingReplicas(s)) == 0 {
+		if len(p.workingReplicas(s)) == 0 && !s.primary.explained && len(unexplained(s.replicas)) == len(s.replicas) {
 			all = append(all, s.primary)
 		}
 	}
@@ -51,13 +54,35 @@ func noReplica(p *clusterView) []Finding {
 	if len(alone) == 0 {
 		return nil
 	}
-	return []Finding{{
+	f := Finding{
 		Severity: Risk, Nodes: addrs(alone...),
 		key: names(alone), What: fmt.Sprintf("%s of %s no working replica: %s", fmt.Sprint(len(alone)),
 			count(len(p.shards), "shard")+has(len(alone)), names(alone)),
-		Do: []string{"start another node, then " + p.manager("add-node NEW:PORT") +
-			" --cluster-slave --cluster-master-id " + alone[0].ID},
-	}}
+		How: "start an empty node for each, and add it with clusterspec ctl add HOST:PORT --replica-of PRIMARY",
+	}
+	if spare := p.spareReplicas(); len(spare) >= len(alone) && len(only(alone, (*member).answers)) == len(alone) {
+		f.How = "use replicas that other shards can spare"
+		for _, m := range alone {
+			i := max(0, slices.IndexFunc(spare, func(r *member) bool { return r.place() != m.place() }))
+			f.Do = append(f.Do, p.cli(spare[i], "CLUSTER", "REPLICATE", m.ID))
+			spare = slices.Delete(spare, i, i+1)
+		}
+	}
+	return []Finding{f}
+}
+
+// follows reports whether a replica has its primary's data, and receives its writes.
+func (m *member) follows() bool { return !m.explained && m.info("master_link_status") == "up" }
+
+// spareReplicas returns replicas whose data is also on a primary and on another replica, elsewhere if there is one.
+func (p *clusterView) spareReplicas() (spare []*member) {
+	for _, s := range p.shards {
+		if following := only(s.replicas, (*member).follows); len(following) > 1 && s.primary.answers() {
+			kept := max(0, slices.IndexFunc(following, func(r *member) bool { return r.place() != s.primary.place() }))
+			spare = append(spare, slices.Delete(following, kept, kept+1)...)
+		}
+	}
+	return spare
 }
 
 func has(n int) string {
@@ -85,13 +110,15 @@ func fullCoverage(p *clusterView) []Finding {
 		Severity: Risk, Nodes: addrs(strict...), key: "coverage",
 		What: fmt.Sprintf("losing only %s stops all %s: cluster-require-full-coverage is yes", alone[0].Addr,
 			count(len(p.shards), "shard")),
-		Do: []string{p.call("CONFIG SET cluster-require-full-coverage no")},
+		How: "if the application can work with a part of its data, let the other shards go on" + inFilesToo,
+		Do:  p.configure(strict, "cluster-require-full-coverage", "no"),
 	}}
 }
 
 func replicaCutOff(p *clusterView) (found []Finding) {
-	for _, m := range p.running() {
-		if m.isPrimary() || m.info("master_link_status") != "down" {
+	for _, m := range unexplained(p.running()) {
+		primary := p.byID[m.PrimaryID]
+		if m.isPrimary() || m.info("master_link_status") != "down" || primary != nil && primary.explained {
 			continue
 		}
 		what, sure := fmt.Sprintf("%s has no link to its primary, %s", m.Addr, p.addrOf(m.PrimaryID)), ""
@@ -102,8 +129,7 @@ func replicaCutOff(p *clusterView) (found []Finding) {
 		}
 		found = append(found, Finding{
 			Severity: Problem, Nodes: addrs(m), key: m.ID, What: what, Sure: sure,
-			Do: []string{p.cli(m, "INFO replication"),
-				"check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit"},
+			How: "check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit",
 		})
 	}
 	return found
@@ -144,13 +170,15 @@ func replicaBehind(p *clusterView) (found []Finding) {
 			if fields["state"] != "online" || lag < p.options.Limits.ReplicaLag {
 				continue
 			}
-			addr := fields["ip"] + ":" + fields["port"]
+			addr := net.JoinHostPort(fields["ip"], fields["port"])
+			if slices.ContainsFunc(s.replicas, func(m *member) bool { return m.Addr == addr && m.explained }) {
+				continue
+			}
 			found = append(found, Finding{
 				Severity: Risk, Nodes: []string{addr},
 				key: addr, What: fmt.Sprintf("%s has not acknowledged anything to %s for %.0f s", addr,
 					s.primary.Addr, lag),
-				Do: []string{p.cliTo(addr, "INFO replication"),
-					"look for slow commands or network saturation on that host"},
+				How: "look for slow commands or network saturation on that host",
 			})
 		}
 	}
@@ -158,14 +186,11 @@ func replicaBehind(p *clusterView) (found []Finding) {
 }
 
 // writeRate returns how many bytes per second a primary sends to each replica: the current rate or the average since
-// its start, whichever is greater.
+// its start, whichever is greater. A node inherits its offset from its files or its former primary, so the average only
+// counts what was added since, and no more than clients have sent.
 func (m *member) writeRate() float64 {
-	return max(m.writeRateNow(), m.number("master_repl_offset")/max(1, m.number("uptime_in_seconds")))
-}
-
-func (m *member) writeRateNow() float64 {
-	const kilobyte = 1024
-	return m.number("instantaneous_output_repl_kbps") * kilobyte / max(1, m.number("connected_slaves"))
+	own := min(m.number("master_repl_offset")-max(0, m.number("second_repl_offset")), m.number("total_net_input_bytes"))
+	return max(m.rates().written, own/max(1, m.number("uptime_in_seconds")))
 }
 
 // backlogShort reports all primaries in one finding, with the numbers of the shortest backlog. For primaries that have
@@ -181,7 +206,7 @@ func backlogShort(p *clusterView) []Finding {
 		}
 		short = append(short, s.primary)
 		shortest, fastest = min(shortest, backlog/rate), max(fastest, rate)
-		now := s.primary.writeRateNow()
+		now := s.primary.rates().written
 		if s.primary.number("uptime_in_seconds") >= firstData ||
 			now > 0 && backlog/now < p.options.Limits.BacklogSeconds {
 			severity = Risk
@@ -190,11 +215,16 @@ func backlogShort(p *clusterView) []Finding {
 	if len(short) == 0 {
 		return nil
 	}
+	wanted := fastest * comfortable
 	f := Finding{
 		Severity: severity, Nodes: addrs(short...), key: "backlog",
 		What: fmt.Sprintf("the backlog of %s holds only %.1f s of writes (%s per second)", names(short), shortest,
 			size(fastest)),
-		Do: []string{p.call("CONFIG SET repl-backlog-size %.0fmb", max(1, fastest*comfortable/(1<<20)))},
+		How: fmt.Sprintf("a minute of writes needs a repl-backlog-size of %s, for which not all nodes have room; "+
+			"the backlog counts towards maxmemory, so it could evict keys", size(wanted)),
+	}
+	if !slices.ContainsFunc(p.running(), func(m *member) bool { return m.room() < 2*wanted }) {
+		f.How, f.Do = "make it hold a minute of writes"+inFilesToo, p.raise("repl-backlog-size", wanted)
 	}
 	if severity == Advice {
 		f.Sure = "the rate is an average since startup, and may include the initial import"
@@ -203,33 +233,39 @@ func backlogShort(p *clusterView) []Finding {
 }
 
 // replicaBuffer compares the buffer limit for replicas with the writes that arrive during a full synchronization.
-func replicaBuffer(p *clusterView) (found []Finding) {
+func replicaBuffer(p *clusterView) []Finding {
 	const sentPerSecond = 100 << 20 // a full synchronization is rarely faster
+	var tight []*member
+	f, needed := Finding{Severity: Risk}, 0.0
 	for _, s := range p.shards {
-		limit := replicaLimit(s.primary.option("client-output-buffer-limit"))
-		if limit == 0 {
-			continue
-		}
-		backlog, rate := s.primary.number("repl_backlog_size"), s.primary.writeRate()
-		during := rate * s.primary.number("used_memory") / sentPerSecond
-		f := Finding{Severity: Risk, Nodes: addrs(s.primary)}
+		m := s.primary
+		limit, backlog := replicaLimit(m.option("client-output-buffer-limit")), m.number("repl_backlog_size")
+		during := m.writeRate() * m.number("used_memory") / sentPerSecond
 		switch {
-		case limit < backlog:
-			f.What = fmt.Sprintf("%s limits the output buffer of replicas to %s, less than its backlog of %s",
-				s.primary.Addr, size(limit), size(backlog))
-		case limit < during:
-			f.What = fmt.Sprintf(
-				"%s limits the output buffer of replicas to %s, but about %s are written during a full synchronization",
-				s.primary.Addr, size(limit), size(during))
+		case limit == 0 || len(s.replicas) == 0:
+			continue
+		case limit < backlog && m.isBeforeRedis7(): // later versions raise the limit to the backlog
+			f.What, f.Sure = fmt.Sprintf("to %s, less than the backlog of %s", size(limit), size(backlog)), ""
+		case max(limit, backlog) < during:
+			f.What = fmt.Sprintf("to %s, but about %s are written during a full synchronization",
+				size(max(limit, backlog)), size(during))
 			f.Sure = "an estimate that assumes a synchronization at 100 MB per second"
 		default:
 			continue
 		}
-		f.Do = []string{p.cli(s.primary, `CONFIG SET client-output-buffer-limit "replica %.0f 0 0"`,
-			2*max(backlog, during))}
-		found = append(found, f)
+		tight, needed = append(tight, m), max(needed, 2*backlog, 2*during)
 	}
-	return found
+	if len(tight) == 0 {
+		return nil
+	}
+	lower := only(p.running(), func(m *member) bool {
+		limit := replicaLimit(m.option("client-output-buffer-limit"))
+		return limit > 0 && limit < needed
+	})
+	f.Nodes, f.What = addrs(tight...), "the output buffer of replicas on "+names(tight)+" is limited "+f.What
+	f.How = "raise the limit" + inFilesToo
+	f.Do = p.configure(lower, "client-output-buffer-limit", fmt.Sprintf("replica %.0f 0 0", needed))
+	return []Finding{f}
 }
 
 // replicaLimit returns the hard limit for replicas in client-output-buffer-limit, which has a name and three numbers
@@ -269,8 +305,10 @@ func noPersistence(p *clusterView) []Finding {
 		Nodes:    addrs(bare...), What: fmt.Sprintf(
 			"persistence is off on %s: save is empty and appendonly is no", names(bare)),
 		Sure: "this only matters if the node is restarted automatically, which this check cannot see",
-		Do: []string{p.cli(bare[0], "CONFIG SET appendonly yes"),
-			"or delay restarts of a primary until a replica has taken over"},
+		How: "delay restarts of a primary until a replica has taken over, or turn on the append-only file" +
+			inFilesToo,
+		Do: p.configure(only(p.running(), func(m *member) bool { return m.option("appendonly") == "no" }),
+			"appendonly", "yes"),
 	}
 	if supervised {
 		f.Severity, f.Sure = Risk, "systemd or upstart supervises it, and may restart it immediately"
@@ -280,26 +318,27 @@ func noPersistence(p *clusterView) []Finding {
 
 func saveFailed(p *clusterView) (found []Finding) {
 	for _, m := range p.running() {
-		for field, what := range map[string]string{
-			"rdb_last_bgsave_status": "last snapshot", "aof_last_write_status": "last write to the append-only file",
-			"aof_last_bgrewrite_status": "last rewrite of the append-only file",
+		var failed, commands []string
+		for _, save := range []struct{ field, what, again string }{
+			{"rdb_last_bgsave_status", "last snapshot", "BGSAVE SCHEDULE"},
+			{"aof_last_bgrewrite_status", "last rewrite of the append-only file", "BGREWRITEAOF"},
+			{"aof_last_write_status", "last write to the append-only file", ""}, // the node tries again by itself
 		} {
-			if m.info(field) == "err" {
-				found = append(found, Finding{
-					Severity: Problem, Nodes: addrs(m),
-					key: m.ID + field, What: fmt.Sprintf("the %s of %s failed", what, m.Addr),
-					Do: []string{"check its log, and the free space and permissions of " +
-						orElse(m.option("dir"), "its folder"), p.cli(m, "BGSAVE")},
-				})
+			if m.info(save.field) != "err" {
+				continue
 			}
+			if failed = append(failed, "the "+save.what); save.again != "" {
+				commands = append(commands, p.cli(m, strings.Fields(save.again)...))
+			}
+		}
+		if len(failed) > 0 {
+			found = append(found, Finding{
+				Severity: Problem, Nodes: addrs(m), key: m.ID, What: list(failed) + " of " + m.Addr + " failed",
+				How: "do not restart it; check its log, and the free space and permissions of " +
+					cmp.Or(m.option("dir"), "its folder") + ", then let it save again",
+				Do: commands,
+			})
 		}
 	}
 	return found
-}
-
-func orElse(text, otherwise string) string {
-	if text == "" {
-		return otherwise
-	}
-	return text
 }

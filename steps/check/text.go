@@ -49,6 +49,7 @@ func (r *Report) WriteText(w io.Writer, coloured bool) error {
 		line("what", f.What)
 		line("why", f.Why)
 		line("note", f.Sure)
+		line("how", f.How)
 		for i, do := range f.Do {
 			line(map[bool]string{true: "do", false: ""}[i == 0], do)
 		}

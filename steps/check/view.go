@@ -19,6 +19,7 @@ type clusterView struct {
 	shards  []*shard  // primaries with slots, by slot
 	byID    map[string]*member
 	owners  [wire.Slots]*member // owner of each slot, or nil
+	stopped bool                // a finding explains why nodes refuse to serve
 }
 
 // member is a node of the cluster.
@@ -28,6 +29,7 @@ type member struct {
 	zone          string
 	failing       []*member // nodes that mark it as fail
 	suspecting    []*member // nodes that mark it as fail?
+	explained     bool      // a finding explains its symptoms
 }
 
 // shard is a primary with slots, and its replicas.
@@ -63,8 +65,8 @@ func (m *member) option(name string) string {
 	return m.facts.Options[name]
 }
 
-// place returns the node's host.
-func (m *member) place() string { return cmp.Or(m.Host, m.Hostname, m.Addr) }
+// place returns the node's host, or "" if it is unknown.
+func (m *member) place() string { return cmp.Or(m.Host, m.Hostname) }
 
 // newClusterView combines the answers. A node's line about itself takes precedence over others'.
 func newClusterView(f *Facts, o Options) *clusterView {
@@ -91,6 +93,9 @@ func newClusterView(f *Facts, o Options) *clusterView {
 			continue
 		}
 		m.facts = n
+		if n.Loading { // its view of the others is from its last run
+			continue
+		}
 		for _, line := range n.View {
 			switch other := p.byID[line.ID]; {
 			case other == nil:
@@ -102,10 +107,15 @@ func newClusterView(f *Facts, o Options) *clusterView {
 		}
 	}
 	for _, m := range p.byID {
+		if m.Host == "" && m.Hostname == "" {
+			m.Addr = m.ID // it has no other name
+		}
 		m.zone = o.zoneOf(m)
 		p.members = append(p.members, m)
 	}
-	slices.SortFunc(p.members, func(a, b *member) int { return compareAddrs(a.Addr, b.Addr) })
+	slices.SortFunc(p.members, func(a, b *member) int {
+		return cmp.Or(compareAddrs(a.Addr, b.Addr), cmp.Compare(a.ID, b.ID))
+	})
 	p.assign()
 	return p
 }
@@ -142,13 +152,53 @@ func (p *clusterView) assign() {
 
 // working reports whether a node works: it answers, or no other node suspects it.
 func (p *clusterView) working(m *member) bool {
-	isQuiet := len(m.failing) == 0 && len(m.suspecting) == 0 && !m.HasFlag("noaddr")
+	isQuiet := len(m.failing) == 0 && len(m.suspecting) == 0 && !m.isGhost()
 	return m.answers() || isQuiet && (m.facts == nil || !m.facts.Loading)
 }
 
+// isGhost reports whether only the id of a node is left, because another node has taken its address.
+func (m *member) isGhost() bool {
+	if m.facts == nil {
+		return m.HasFlag("noaddr")
+	}
+	return m.facts.replaced && (m.HasFlag("noaddr") || len(m.failing) > 0)
+}
+
+// isBlind reports whether the only node that answers is loading, and does not tell what it knows.
+func (p *clusterView) isBlind() bool {
+	return len(p.members) == 0 && len(p.Nodes) > 0 && p.Nodes[0].Loading
+}
+
+// only returns the nodes that meet a condition.
+func only(members []*member, keep func(*member) bool) []*member {
+	return slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !keep(m) })
+}
+
 // running returns the nodes that answer.
-func (p *clusterView) running() []*member {
-	return slices.DeleteFunc(slices.Clone(p.members), func(m *member) bool { return !m.answers() })
+func (p *clusterView) running() []*member { return only(p.members, (*member).answers) }
+
+// primaries returns the primaries that answer, also those without slots.
+func (p *clusterView) primaries() []*member { return only(p.running(), (*member).isPrimary) }
+
+// unexplained returns those of the nodes that no finding has explained yet.
+func unexplained(members []*member) []*member {
+	return only(members, func(m *member) bool { return !m.explained })
+}
+
+// shardOf returns the shard of a primary, or nil if it has no slots.
+func (p *clusterView) shardOf(m *member) *shard {
+	if i := slices.IndexFunc(p.shards, func(s *shard) bool { return s.primary == m }); i >= 0 {
+		return p.shards[i]
+	}
+	return nil
+}
+
+// lineOf returns what a node says about another, or nil.
+func (m *member) lineOf(other *member) *wire.NodeLine {
+	if i := slices.IndexFunc(m.facts.View, func(line wire.NodeLine) bool { return line.ID == other.ID }); i >= 0 {
+		return &m.facts.View[i]
+	}
+	return nil
 }
 
 // compareAddrs compares by host and then by port number.
@@ -161,16 +211,22 @@ func compareAddrs(a, b string) int {
 }
 
 // names lists up to four addresses and counts the others.
-func names(members []*member) string {
+func names(members []*member) string { return firstOf(addrs(members...)) }
+
+// firstOf lists up to four words and counts the others.
+func firstOf(words []string) string {
 	const shown = 4
-	var all []string
-	for _, m := range members[:min(shown, len(members))] {
-		all = append(all, m.Addr)
+	if more := len(words) - shown; more > 0 {
+		words = append(words[:shown:shown], fmt.Sprintf("%d more", more))
 	}
-	if more := len(members) - shown; more > 0 {
-		all = append(all, fmt.Sprintf("%d more", more))
+	return list(words)
+}
+
+func isOrAre(n int, what string) string {
+	if n == 1 {
+		return count(n, what) + " is"
 	}
-	return list(all)
+	return count(n, what) + " are"
 }
 
 // list joins words: "a", "a and b", "a, b and c".
@@ -184,19 +240,30 @@ func list(words []string) string {
 // slotList lists up to five ranges of slots and counts the others: "5, 10-20 and 3 more ranges".
 func slotList(slots []int) string {
 	const shown = 5
-	var ranges []string
-	for i := 0; i < len(slots); {
-		j := i
-		for j+1 < len(slots) && slots[j+1] == slots[j]+1 {
-			j++
-		}
-		ranges = append(ranges, wire.SlotRange{From: slots[i], To: slots[j]}.String())
-		i = j + 1
-	}
+	ranges := rangeNames(slots)
 	if more := len(ranges) - shown; more > 0 {
 		ranges = append(ranges[:shown], count(more, "more range"))
 	}
 	return list(ranges)
+}
+
+// rangesOf joins sorted slots into ranges.
+func rangesOf(slots []int) (ranges []wire.SlotRange) {
+	for _, slot := range slots {
+		if last := len(ranges) - 1; last >= 0 && ranges[last].To == slot-1 {
+			ranges[last].To = slot
+		} else {
+			ranges = append(ranges, wire.SlotRange{From: slot, To: slot})
+		}
+	}
+	return ranges
+}
+
+func rangeNames(slots []int) (all []string) {
+	for _, r := range rangesOf(slots) {
+		all = append(all, r.String())
+	}
+	return all
 }
 
 // count returns "1 slot" or "5 slots".

@@ -41,7 +41,7 @@ type checkFlags struct {
 func Check(simulate check.Simulate) *cobra.Command {
 	f := checkFlags{simulate: simulate}
 	cmd := &cobra.Command{
-		Use:   "check HOST:PORT|URL",
+		Use:   "check HOST:PORT[,HOST:PORT...]|URL",
 		Short: "Check whether a running cluster is healthy, and suggest fixes",
 		Long: "Check whether a running cluster is healthy, and suggest fixes. The check is read-only.\n\n" +
 			"Give one node; the others are discovered. Works with Redis 6.2 and later, Valkey, the reference and " +
@@ -105,6 +105,9 @@ func (f *checkFlags) read(where string) (err error) {
 		return err
 	}
 	f.options = check.Options{Zones: map[string]string{}, Accept: f.accept, CLI: reports.CommandLine(f.login.Flags())}
+	if strings.ContainsRune(os.Args[0], os.PathSeparator) { // it may not be on the PATH
+		f.options.Program = os.Args[0]
+	}
 	for _, id := range f.accept {
 		if !slices.Contains(check.Rules(), id) {
 			return fmt.Errorf("--accept %s: unknown finding (docs/check.md lists them)%s", id,
@@ -146,12 +149,21 @@ func (f *checkFlags) check(ctx context.Context) (*check.Report, error) {
 	return r, nil
 }
 
+// unanswered is the report for metrics when no node answers: an alert has to fire then too.
+func (f *checkFlags) unanswered() *check.Report {
+	return &check.Report{At: time.Now(), Nodes: len(f.addrs),
+		Findings: []check.Finding{{ID: "node-unreachable", Severity: check.Problem}}}
+}
+
 func (f *checkFlags) once(ctx context.Context, cmd *cobra.Command) error {
+	out := cmd.OutOrStdout()
 	r, err := f.check(ctx)
 	if err != nil {
+		if usage := (*steps.UsageError)(nil); f.metrics && !errors.As(err, &usage) && ctx.Err() == nil {
+			return errors.Join(err, f.unanswered().WriteMetrics(out))
+		}
 		return err
 	}
-	out := cmd.OutOrStdout()
 	switch {
 	case f.json:
 		err = r.WriteJSON(out)
@@ -195,7 +207,11 @@ func (f *checkFlags) watchCluster(ctx context.Context, cmd *cobra.Command) error
 		case errors.As(err, &usage):
 			return err
 		case err != nil && !errors.As(err, &unhealthy) && ctx.Err() == nil:
-			fmt.Fprintf(cmd.OutOrStdout(), "%s  %v\n", time.Now().Format(time.TimeOnly), err)
+			out := cmd.OutOrStdout()
+			if f.json || f.metrics {
+				out = cmd.ErrOrStderr()
+			}
+			fmt.Fprintf(out, "%s  %v\n", time.Now().Format(time.TimeOnly), err)
 		}
 		select {
 		case <-ctx.Done():
@@ -214,9 +230,12 @@ func (f *checkFlags) serve(ctx context.Context, cmd *cobra.Command) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, request *http.Request) {
 		r, err := f.check(access.With(request.Context(), f.login))
-		if err != nil {
+		if usage := (*steps.UsageError)(nil); errors.As(err, &usage) {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return
+		} else if err != nil {
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s  %v\n", time.Now().Format(time.TimeOnly), err)
+			r = f.unanswered()
 		}
 		promhttp.HandlerFor(r.Registry(), promhttp.HandlerOpts{}).ServeHTTP(w, request)
 	})
