@@ -292,11 +292,11 @@ func TestNoOtherClusterErrors(t *testing.T) {
 		known := append([]command.Failure{{Text: "ERR wrong number of arguments for '<command>' command"}},
 			container().Errors...)
 		if !matchesAny(append(known, row.Errors...), reply.Text) {
-			t.Errorf("%q at %s drew %q, which the row of %s does not name", request, at, reply.Text, row.Name)
+			t.Errorf("%q at %s got %q, which the row of %s does not name", request, at, reply.Text, row.Name)
 		}
 	}
 	if errors < requests/10 {
-		t.Errorf("of %d requests only %d drew an error", requests, errors)
+		t.Errorf("of %d requests only %d got an error", requests, errors)
 	}
 }
 

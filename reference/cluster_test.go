@@ -432,10 +432,10 @@ func TestInject(t *testing.T) {
 	} {
 		i := n.Inject(tt.fault)
 		if got := ask(t, n, tt.hit...); got != tt.fault.Error {
-			t.Errorf("%+v: %v drew %s", tt.fault, tt.hit, got)
+			t.Errorf("%+v: %v got %s", tt.fault, tt.hit, got)
 		}
 		if got := ask(t, n, tt.miss...); got == tt.fault.Error {
-			t.Errorf("%+v: %v drew it, too", tt.fault, tt.miss)
+			t.Errorf("%+v: %v got it, too", tt.fault, tt.miss)
 		}
 		if hits := i.Hits(); hits != 1 {
 			t.Errorf("%+v: %d hits", tt.fault, hits)

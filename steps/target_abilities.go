@@ -208,7 +208,8 @@ func replicateNoOneMissing(ctx context.Context, n target.Node) string {
 }
 
 func databasesMissing(ctx context.Context, n target.Node) string {
-	if reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "cluster-databases"); err == nil && len(reply.Items) > 0 {
+	if reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "cluster-databases"); err == nil &&
+		len(reply.Items) > 0 {
 		return ""
 	}
 	return "the server has no option cluster-databases (" + abilitySince[databases] + ")"

@@ -151,7 +151,7 @@ func (d *director) restart(ctx context.Context, i int) error {
 	}
 	if partner := (i + primaries) % len(d.server.Addrs); d.isPrimary(i)(ctx) == nil {
 		d.mark(false, "%s fails over to %s", d.node(i).Name(), d.node(partner).Name())
-		if err := rig.Demand(ctx, d.server.Addrs[partner], "CLUSTER", "FAILOVER"); err != nil {
+		if err := rig.Do(ctx, d.server.Addrs[partner], "CLUSTER", "FAILOVER"); err != nil {
 			return err
 		}
 		if err := rig.Poll(ctx, d.isPrimary(partner)); err != nil {

@@ -107,7 +107,7 @@ func (c commandLoad) start(ctx context.Context, spec string) (*rig.Server, func(
 	}
 	for _, request := range c.before {
 		words := render(request, rand.New(rand.NewPCG(0, 4)))
-		if err := rig.Demand(s.Within(ctx), s.Addrs[0], words...); err != nil {
+		if err := rig.Do(s.Within(ctx), s.Addrs[0], words...); err != nil {
 			return nil, nil, errors.Join(err, s.Close())
 		}
 	}

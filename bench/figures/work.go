@@ -63,7 +63,7 @@ func openWork(ctx context.Context, spec string) (_ subject, err error) {
 			err = errors.Join(err, l.close())
 		}
 	}()
-	if err := rig.Demand(ctx, s.Addrs[0], "SET", l.key, strings.Repeat("x", workBytes)); err != nil {
+	if err := rig.Do(ctx, s.Addrs[0], "SET", l.key, strings.Repeat("x", workBytes)); err != nil {
 		return nil, err
 	}
 	way := access.Of(ctx)
@@ -169,7 +169,7 @@ func (l *twoPrimaries) frame(ctx context.Context) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := rig.Demand(ctx, l.server.Addrs[0], "CLUSTER", "MEET", "127.0.0.1", strconv.Itoa(port),
+	if err := rig.Do(ctx, l.server.Addrs[0], "CLUSTER", "MEET", "127.0.0.1", strconv.Itoa(port),
 		strconv.Itoa(port)); err != nil {
 		return 0, err
 	}
@@ -197,7 +197,7 @@ func (l *twoPrimaries) move(ctx context.Context) (float64, error) {
 	l.slot++
 	tag := keyWhere(func(s int) bool { return s == slot })
 	for i := range workSlotKeys {
-		if err := rig.Demand(ctx, l.server.Addrs[0], "SET", fmt.Sprintf("{%s}%d", tag, i), "x"); err != nil {
+		if err := rig.Do(ctx, l.server.Addrs[0], "SET", fmt.Sprintf("{%s}%d", tag, i), "x"); err != nil {
 			return 0, err
 		}
 	}

@@ -57,7 +57,7 @@ func MoveAtOnce(ctx context.Context, from, to string, slots wire.SlotRange) erro
 		if words.atTarget {
 			asked, other = to, from
 		}
-		if err := Demand(ctx, asked, words.begin(slots.From, slots.To, id)...); err != nil {
+		if err := Do(ctx, asked, words.begin(slots.From, slots.To, id)...); err != nil {
 			return err
 		}
 		for _, addr := range []string{asked, other} { // the second node lists the migration a moment later

@@ -62,18 +62,18 @@ func (s *Server) form(ctx context.Context, shape Shape) error {
 	for i, addr := range s.Addrs {
 		// makes the first snapshot start at once; servers that do not know the option refuse it
 		_, _ = target.Ask(ctx, addr, "CONFIG", "SET", "repl-diskless-sync-delay", "0")
-		if err := Demand(ctx, addr, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
+		if err := Do(ctx, addr, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
 			return err
 		}
 		if i < shape.Primaries {
-			if err := Demand(ctx, addr, addSlots(shape.Slots(i))...); err != nil {
+			if err := Do(ctx, addr, addSlots(shape.Slots(i))...); err != nil {
 				return err
 			}
 		}
 	}
 	for i, node := range s.Cluster.Nodes() {
 		for _, other := range s.Cluster.Nodes()[:i] {
-			if err := Demand(ctx, node.Addr(), meet(other)...); err != nil {
+			if err := Do(ctx, node.Addr(), meet(other)...); err != nil {
 				return err
 			}
 		}
@@ -86,7 +86,7 @@ func (s *Server) form(ctx context.Context, shape Shape) error {
 		if err != nil {
 			return err
 		}
-		if err := Demand(ctx, addr, "CLUSTER", "REPLICATE", id); err != nil {
+		if err := Do(ctx, addr, "CLUSTER", "REPLICATE", id); err != nil {
 			return err
 		}
 	}

@@ -14,8 +14,8 @@ import (
 
 // Commands that a measurement sends besides its load, on connections of their own.
 
-// Demand sends a command. An error reply is an error.
-func Demand(ctx context.Context, addr string, args ...string) error {
+// Do sends a command. An error reply is an error.
+func Do(ctx context.Context, addr string, args ...string) error {
 	_, err := Text(ctx, addr, args...)
 	return err
 }
@@ -98,3 +98,8 @@ func SplitAddr(addr string) (host string, port int, err error) {
 	port, err = strconv.Atoi(text)
 	return host, port, err
 }
+
+// Demand is the former name of Do.
+//
+// Deprecated: use Do.
+func Demand(ctx context.Context, addr string, args ...string) error { return Do(ctx, addr, args...) }

@@ -174,13 +174,13 @@ func (s *Server) IsStandalone(ctx context.Context) bool {
 // servesKeys reports whether a node answers requests for keys as it was started: it is not in cluster mode, or was
 // given its slots on the command line. In cluster mode, a node without slots refuses them.
 func servesKeys(ctx context.Context, addr string) bool {
-	return Demand(ctx, addr, "GET", "key:000000000000") == nil
+	return Do(ctx, addr, "GET", "key:000000000000") == nil
 }
 
 // serveAllSlots assigns all slots to a single node, and waits until cluster_state is ok.
 func serveAllSlots(ctx context.Context, addr string) error {
 	const limit = 20 * time.Second // Redis waits 2 s after its start; the rest is for slow machines
-	if err := Demand(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
+	if err := Do(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)

@@ -80,7 +80,7 @@ func TestCluster(t *testing.T) {
 		if tries++; tries == 2 {
 			cancel() // cuts this attempt off, and the error is still the server's answer to the first
 		}
-		return Demand(ctx, addr, "NOSUCHCOMMAND", "x")
+		return Do(ctx, addr, "NOSUCHCOMMAND", "x")
 	})
 	if err == nil || !strings.Contains(err.Error(), "NOSUCHCOMMAND") || !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)

@@ -61,5 +61,10 @@ func (s *Selector) Databases() string {
 	return "db=" + strings.Join(numbers, ",")
 }
 
-// TellsDatabases reports whether to show the rules for databases. Some releases always do, others do not have them.
-func (s *Selector) TellsDatabases() bool { return s.server.TellsDatabases || !s.allDatabases }
+// ShowsDatabases reports whether to show the rules for databases. Some releases always do, others do not have them.
+func (s *Selector) ShowsDatabases() bool { return s.server.TellsDatabases || !s.allDatabases }
+
+// TellsDatabases is the former name of ShowsDatabases.
+//
+// Deprecated: use ShowsDatabases.
+func (s *Selector) TellsDatabases() bool { return s.ShowsDatabases() }

@@ -185,7 +185,7 @@ func (s *Selector) String() string {
 	if channels := s.Channels(); channels != "" {
 		words = append(words, channels)
 	}
-	if s.TellsDatabases() {
+	if s.ShowsDatabases() {
 		words = append(words, cmp.Or(s.Databases(), "resetdbs"))
 	}
 	return strings.Join(append(words, s.Commands()), " ")

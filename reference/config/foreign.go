@@ -90,8 +90,8 @@ var foreign = []Param{
 	noEffect(Bool, "repl-disable-tcp-nodelay", "no", "what is for replicas is sent at once"),
 	noEffect(Bool, "replica-announced", "yes", "this concerns Sentinel alone"),
 	noEffectInt(0, math.MaxInt32, "replica-priority", "100", "a cluster's election does not look at it"),
-	noEffect(Bool, "replica-ignore-disk-write-errors", "no", "a replica always goes on when it cannot save a snapshot"),
-	noEffectEnum("propagation-error-behavior", "a replica names such errors in its log and goes on", "ignore", "panic",
+	noEffect(Bool, "replica-ignore-disk-write-errors", "no", "a replica keeps running if it cannot save a snapshot"),
+	noEffectEnum("propagation-error-behavior", "a replica logs such errors and continues", "ignore", "panic",
 		"panic-on-replicas"),
 
 	// Modules.

@@ -48,7 +48,7 @@ var later = hidden([]Param{
 		Doc: "announced port for clients with TLS; 0: cluster-announce-tls-port"},
 	noEffect(Int, "cluster-compatibility-sample-ratio", "0", "nothing is sampled"),
 	{Name: "cluster-config-save-behavior", Kind: Enum, Default: "sync", Choices: []string{"sync", "best-effort"},
-		Settable: true, Doc: "what happens if nodes.conf cannot be saved: the node ends (sync), or goes on and may " +
+		Settable: true, Doc: "what happens if nodes.conf cannot be saved: the node ends (sync), or continues and may " +
 			"forget a vote or an epoch when it restarts (best-effort)"},
 	noEffect(Int, "cluster-manual-failover-timeout", "5000", "a manual failover has five seconds"),
 	{Name: "cluster-message-gossip-perc", Kind: Int, Default: "10", Max: 100, Settable: true,

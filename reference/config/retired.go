@@ -11,7 +11,7 @@ var retired = hidden([]Param{
 	noEffect(Int, "list-max-ziplist-value", "64", "a list is held in one way, whatever its size"),
 	noEffect(Int, "hash-max-zipmap-entries", "512", "hash-max-listpack-entries is the limit"),
 	noEffect(Memory, "hash-max-zipmap-value", "64", "hash-max-listpack-value is the limit"),
-	noEffect(Bool, "glueoutputbuf", "yes", "small replies always leave together"),
+	noEffect(Bool, "glueoutputbuf", "yes", "small replies are always sent together"),
 	noEffect(Bool, "shareobjects", "no", offTuning),
 	noEffect(Int, "shareobjectspoolsize", "1024", offTuning),
 	noEffect(Bool, "lua-replicate-commands", "yes", "replicas always get what a script has written"),

@@ -146,7 +146,8 @@ func TestTransactionIsAppliedWhole(t *testing.T) {
 		before := node.source.Offset()
 		node.Receive(n.now, node.upstream.conn, []byte(transaction[:cut]))
 		if node.engine.DB.Len() != 1 || node.source.Offset() != before {
-			t.Fatalf("after %d bytes: %d keys, offset moved by %d", cut, node.engine.DB.Len(), node.source.Offset()-before)
+			t.Fatalf("after %d bytes: %d keys, offset moved by %d", cut, node.engine.DB.Len(),
+				node.source.Offset()-before)
 		}
 		node.upstream.stream.clear() // as if the link broke
 	}
@@ -383,12 +384,13 @@ func TestIdleLinkStaysUp(t *testing.T) {
 // reason, acknowledges nothing more, and requests a full synchronization.
 func TestReplicaStopsAtFailedCommand(t *testing.T) {
 	for _, c := range []struct{ name, stream, reason string }{
-		{"a command of the future", "*2\r\n$7\r\nFUTURED\r\n$1\r\nk\r\n", `"FUTURED" drew "-ERR unknown command`},
-		{"another database", "*2\r\n$6\r\nSELECT\r\n$1\r\n1\r\n", `"SELECT" drew "-ERR`},
+		{"a command of the future", "*2\r\n$7\r\nFUTURED\r\n$1\r\nk\r\n",
+			`"FUTURED" failed with "-ERR unknown command`},
+		{"another database", "*2\r\n$6\r\nSELECT\r\n$1\r\n1\r\n", `"SELECT" failed with "-ERR`},
 		{"an option of the future", "*4\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n$4\r\nIFXX\r\n",
-			`"SET" drew "-ERR syntax error`},
+			`"SET" failed with "-ERR syntax error`},
 		{"one in a transaction", "*1\r\n$5\r\nMULTI\r\n*2\r\n$7\r\nFUTURED\r\n$1\r\nk\r\n*1\r\n$4\r\nEXEC\r\n",
-			`"FUTURED" drew`},
+			`"FUTURED" failed with`},
 	} {
 		n, primary, replica := pair(t, 9)
 		n.all(5000, "the first keys", func(p *proc) { p.fill(primary, 0, 5, 1) })
@@ -463,7 +465,7 @@ func TestWritableReplicaMayDiffer(t *testing.T) {
 	n.run(5000, "the replica to go on", func() bool { return same(primary, replica) })
 	v, _ := replica.node.engine.DB.Get(replica.node.engine.SlotOf([]byte("number")), []byte("number"))
 	if full := replica.logged("Full resync from master"); string(v.Str) != "text" || full != 1 ||
-		replica.logged(`"INCR", drew "-ERR value is not an integer`) != 1 {
+		replica.logged(`"INCR", failed with "-ERR value is not an integer`) != 1 {
 		n.fatalf("the replica has %q after %d full synchronizations", v.Str, full)
 	}
 }

@@ -56,11 +56,11 @@ var errRefused = errors.New("our primary sent a command that cannot be carried o
 func (s *stream) refuse(command, reply string) {
 	aboutData := !strings.EqualFold(command, "select") && !strings.HasPrefix(reply, "-ERR unknown")
 	if aboutData && !s.n.options.Bool("replica-read-only") {
-		s.n.log(Warning, "== CRITICAL == a command of our primary, %.64q, drew %.200q", command, reply)
+		s.n.log(Warning, "== CRITICAL == a command of our primary, %.64q, failed with %.200q", command, reply)
 		return
 	}
 	if s.refused == nil {
-		s.refused = fmt.Errorf("%w: %.64q drew %.200q", errRefused, command, reply)
+		s.refused = fmt.Errorf("%w: %.64q failed with %.200q", errRefused, command, reply)
 	}
 }
 

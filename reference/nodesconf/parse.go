@@ -167,7 +167,7 @@ func (p *parser) parseFlags(i int, text string) error {
 	}
 	if flags.Has(bus.FlagMyself) {
 		if p.myself != none || strings.Count(strings.ToLower(text), "myself") > 1 {
-			return errors.New("the flag myself stands a second time")
+			return errors.New("the flag myself appears a second time")
 		}
 		p.myself = i
 	}

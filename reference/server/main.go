@@ -225,7 +225,7 @@ func (s *Server) notifySystemd() {
 		s.log.print(node.Warning, "supervised upstart: this server does not tell upstart when it is ready")
 		return
 	case path == "":
-		s.log.print(node.Warning, "supervised systemd: NOTIFY_SOCKET is not set, so nobody is told")
+		s.log.print(node.Warning, "supervised systemd: NOTIFY_SOCKET is not set, so systemd is not notified")
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)

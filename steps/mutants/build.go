@@ -85,7 +85,7 @@ func Make(ctx context.Context, checkout, dir string, progress func(string)) (*Bu
 			skip[name] = true
 		}
 	}
-	return nil, errors.New("building the mutants: there is always another that does not compile")
+	return nil, fmt.Errorf("building the mutants: the build still fails after %d rounds", rounds)
 }
 
 // ruleFiles returns the files that match Rules, without tests.

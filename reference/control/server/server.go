@@ -77,7 +77,7 @@ func Run(ctx context.Context, config Config, ready func(address string)) error {
 	var others net.Listener
 	if config.Raft != "" {
 		if others, err = net.Listen("tcp", config.Raft); err != nil {
-			return fmt.Errorf("the other controllers cannot be heard: %w", err)
+			return fmt.Errorf("cannot listen on the Raft address: %w", err)
 		}
 		defer others.Close()
 		if config.Heard != nil {

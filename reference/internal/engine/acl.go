@@ -195,7 +195,7 @@ func aclGetuser(c *Call) {
 		return
 	}
 	selectors := user.Selectors()
-	w.Map(6 + CountTrue(selectors[0].TellsDatabases()))
+	w.Map(6 + CountTrue(selectors[0].ShowsDatabases()))
 	w.BulkString("flags")
 	flags := user.Flags()
 	w.Set(len(flags))
@@ -208,7 +208,7 @@ func aclGetuser(c *Call) {
 	w.BulkString("selectors")
 	w.Array(len(selectors) - 1)
 	for _, s := range selectors[1:] {
-		w.Map(3 + CountTrue(s.TellsDatabases()))
+		w.Map(3 + CountTrue(s.ShowsDatabases()))
 		writeSelector(w, s)
 	}
 }
@@ -219,7 +219,7 @@ func writeSelector(w *resp.Writer, s *acl.Selector) {
 		w.BulkString(field[0])
 		w.BulkString(field[1])
 	}
-	if s.TellsDatabases() {
+	if s.ShowsDatabases() {
 		w.BulkString("databases")
 		w.BulkString(s.Databases())
 	}

@@ -86,7 +86,7 @@ func (e *Engine) carryOut(m *slotMove, args [][]byte) {
 	case bytes.HasPrefix(reply, []byte("-OOM")):
 		e.failMove(m, "Ran out of memory (OOM) during slot import")
 	case isError(reply):
-		e.failMove(m, fmt.Sprintf("Failed to process command during slot migration: %.64q drew %.200q", args[0],
+		e.failMove(m, fmt.Sprintf("Failed to process command during slot migration: %.64q failed with %.200q", args[0],
 			bytes.TrimRight(reply, "\r\n")))
 	}
 }

@@ -160,7 +160,8 @@ func (e *Engine) Replayed(args [][]byte) error {
 		return errors.New(text)
 	}
 	e.stats.unapplied++
-	e.Host.Warn(fmt.Sprintf("== CRITICAL == a command of the append-only file, %.64q, drew %.200q", args[0], text))
+	e.Host.Warn(fmt.Sprintf("== CRITICAL == a command of the append-only file, %.64q, failed with %.200q", args[0],
+		text))
 	return nil
 }
 

@@ -60,6 +60,7 @@ var (
 // errOnlyDatabase is the error of commands for other databases in a cluster.
 func errOnlyDatabase(what string) string { return "ERR " + what + " is not allowed in cluster mode" }
 
+// ErrWrongArity returns the error for a wrong number of arguments of a command.
 func ErrWrongArity(name string) string {
 	return fmt.Sprintf("ERR wrong number of arguments for '%.128s' command", name)
 }

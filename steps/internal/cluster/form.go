@@ -142,8 +142,8 @@ func (c *Cluster) settle(ctx context.Context) error {
 const shardsLimit = 5 * time.Second
 
 // awaitShards waits until every node shows each replica in the shard of its primary. Redis since 7.2 and Valkey need a
-// round of pings for that, and a node that is killed earlier refuses to load its own nodes.conf (docs/generated/versions.md). If
-// it never happens, the scenarios report it.
+// round of pings for that, and a node that is killed earlier refuses to load its own nodes.conf
+// (docs/generated/versions.md). If it never happens, the scenarios report it.
 func (c *Cluster) awaitShards(ctx context.Context) error {
 	if c.Shape.Replicas == 0 {
 		return nil

@@ -59,6 +59,7 @@ func (m *Member) identify(ctx context.Context) error {
 	return nil
 }
 
+// Host returns the host of the node's address for clients.
 func (m *Member) Host() string { host, _, _ := net.SplitHostPort(m.Addr()); return host }
 
 // IP returns the node's IP address. On an existing cluster, Addr may have a host name.
@@ -69,8 +70,10 @@ func (m *Member) IP() string {
 	return m.Host()
 }
 
+// Port returns the node's port for clients.
 func (m *Member) Port() string { _, port, _ := net.SplitHostPort(m.Addr()); return port }
 
+// BusAddr returns the node's address on the cluster bus.
 func (m *Member) BusAddr() string { return net.JoinHostPort(m.Host(), strconv.Itoa(m.BusPort())) }
 
 // MeetArgs returns the CLUSTER MEET that introduces this node to another. It has the bus port only if that differs from
@@ -88,6 +91,7 @@ func (m *Member) Ask(ctx context.Context, args ...string) (wire.Value, error) {
 	return m.AskWithin(ctx, AskLimit, args...)
 }
 
+// AskWithin is Ask with another time limit.
 func (m *Member) AskWithin(ctx context.Context, limit time.Duration, args ...string) (wire.Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -184,6 +188,7 @@ func (m *Member) Items(reply wire.Value, args ...string) ([]wire.Value, error) {
 		Want: []string{"an array in answer to " + show.Command(args)}, Got: reply.String()}
 }
 
+// IDPattern matches the id of a node or a shard.
 var IDPattern = regexp.MustCompile(`^[0-9a-f]{40}$`)
 
 // IsReset reports whether the other side has closed or reset the connection.

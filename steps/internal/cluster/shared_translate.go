@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
+// NewTranslator returns the translator for a new connection.
 func (g *Shared) NewTranslator() wire.Lens { return &translator{Shared: g} }
 
 // translator translates the requests and replies of one connection.

@@ -26,6 +26,7 @@ func Check(w *world.World) error {
 	return nil
 }
 
+// NoCrash checks that no node has logged a crash.
 func NoCrash(w *world.World) error {
 	for _, m := range w.Cluster.Members {
 		reader, ok := m.Node.(target.LogReader)

@@ -36,6 +36,7 @@ type Bus struct {
 	PartialCoverage, ReadsWhenDown bool // options
 }
 
+// Node is what the node under test knows of a node.
 type Node struct {
 	Name, ID string
 	Port     int
@@ -49,6 +50,7 @@ type Node struct {
 	votedFor          bool           // one of its replicas got a vote
 }
 
+// Slot is the state of one of Slots.
 type Slot struct {
 	Owner, migratingTo, importingFrom int
 	HasKey                            bool
@@ -56,10 +58,10 @@ type Slot struct {
 
 func (s Slot) isOpen() bool { return s.migratingTo != Nobody || s.importingFrom != Nobody }
 
-// slotSet has a flag for each of Slots.
-type slotSet [len(Slots)]bool
+// SlotSet has a flag for each of Slots.
+type SlotSet [len(Slots)]bool
 
-func (set slotSet) Ranges() (all []wire.SlotRange) {
+func (set SlotSet) Ranges() (all []wire.SlotRange) {
 	for i, in := range set {
 		if in {
 			all = append(all, wire.SlotRange{From: Slots[i], To: Slots[i]})
@@ -68,21 +70,24 @@ func (set slotSet) Ranges() (all []wire.SlotRange) {
 	return all
 }
 
-func SlotSetOf(ranges []wire.SlotRange) (set slotSet) {
+// SlotSetOf returns those of Slots that are in the ranges.
+func SlotSetOf(ranges []wire.SlotRange) (set SlotSet) {
 	for i, slot := range Slots {
 		set[i] = wire.NodeLine{Slots: ranges}.Owns(slot)
 	}
 	return set
 }
 
-func (m *Bus) slotsOf(n int) (set slotSet) {
+func (m *Bus) slotsOf(n int) (set SlotSet) {
 	for i, s := range m.Slots {
 		set[i] = s.Owner == n
 	}
 	return set
 }
 
-func (m *Bus) hasSlots(n int) bool  { return n == TheNode || m.slotsOf(n) != slotSet{} }
+func (m *Bus) hasSlots(n int) bool { return n == TheNode || m.slotsOf(n) != SlotSet{} }
+
+// IsPrimary reports whether node n is a primary.
 func (m *Bus) IsPrimary(n int) bool { return m.Nodes[n].Primary == Nobody }
 
 func (m *Bus) hasReplicas(n int) bool {
@@ -109,6 +114,7 @@ func (m *Bus) inMajority() bool {
 	return reachable > all/2
 }
 
+// IsUp reports whether the cluster's state is ok.
 func (m *Bus) IsUp() bool {
 	return m.PartialCoverage ||
 		!slices.ContainsFunc(m.Slots[:], func(s Slot) bool { return s.Owner == Nobody || m.Nodes[s.Owner].Failed })
@@ -118,7 +124,7 @@ func (m *Bus) IsUp() bool {
 type Header struct {
 	Primary        int
 	Epoch, Current uint64
-	Slots          slotSet
+	Slots          SlotSet
 }
 
 // HeaderOf returns a header for n that matches the node's current view.
@@ -131,6 +137,7 @@ func (m *Bus) HeaderOf(n int) Header {
 	return h
 }
 
+// Describe returns a header as text, for failures.
 func (m *Bus) Describe(h Header) string {
 	role := "primary"
 	if h.Primary != Nobody {
@@ -156,7 +163,7 @@ func (m *Bus) learnEpochs(from int, h Header) {
 }
 
 // learnClaim gives a primary the slots whose owners have lesser epochs (CLAIM-1, CLAIM-8).
-func (m *Bus) learnClaim(by int, slots slotSet, epoch uint64) {
+func (m *Bus) learnClaim(by int, slots SlotSet, epoch uint64) {
 	for i := range m.Slots {
 		if s := &m.Slots[i]; slots[i] && (s.Owner == Nobody || m.Nodes[s.Owner].Epoch < epoch) && s.Owner != by {
 			s.Owner, s.HasKey = by, false
@@ -191,7 +198,8 @@ func (m *Bus) learnPing(from int, h Header) (sent []string) {
 	return sent
 }
 
-func UpdateText(owner string, slots slotSet, epoch uint64) string {
+// UpdateText returns an UPDATE frame as text, for comparing it.
+func UpdateText(owner string, slots SlotSet, epoch uint64) string {
 	return fmt.Sprintf("update: %s owns %v with config epoch %d", owner, slots.Ranges(), epoch)
 }
 
@@ -215,6 +223,7 @@ func (m *Bus) hasQuorum(against *Node) bool {
 	return against.Suspected && against.ReportCount()+1 > voters/2
 }
 
+// ReportCount returns how many nodes have reported the node as failing.
 func (n *Node) ReportCount() (count int) {
 	for _, reported := range n.reports {
 		if reported {

@@ -96,7 +96,7 @@ func (m *Bus) drawEpoch(r *rand.Rand) uint64 {
 }
 
 // drawMore adds up to three slots that are not importing.
-func (m *Bus) drawMore(r *rand.Rand, slots slotSet) slotSet {
+func (m *Bus) drawMore(r *rand.Rand, slots SlotSet) SlotSet {
 	for range r.IntN(4) {
 		if i := r.IntN(len(slots)); m.Slots[i].importingFrom == Nobody {
 			slots[i] = true

@@ -35,6 +35,7 @@ const (
 	ReplyOK    = "OK"
 )
 
+// ReplyText writes a reply as the models do. With anyOrder, it sorts the elements of an array.
 func ReplyText(v wire.Value, anyOrder bool) string {
 	switch {
 	case v.IsError():
@@ -92,6 +93,7 @@ func Argv(parts ...any) []string {
 	return all
 }
 
+// OneOf returns a random element.
 func OneOf[T any](r *rand.Rand, of ...T) T { return of[r.IntN(len(of))] }
 
 // someOf returns between one and most random words, which may repeat.

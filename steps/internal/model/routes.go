@@ -146,6 +146,7 @@ func (m *Routes) command(r *rand.Rand) routeCall {
 	return routeCall{Argv("READWRITE"), nil, false, func() string { m.readonly = false; return ReplyOK }}
 }
 
+// RouteLibrary has the functions that the requests of Routes call.
 const RouteLibrary = "#!lua name=routes\n" +
 	"local function get(keys) return redis.call('GET', keys[1]) end\n" +
 	"redis.register_function{function_name='route_read', callback=get, flags={'no-writes'}}\n" +

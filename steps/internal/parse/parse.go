@@ -15,6 +15,7 @@ func Number(digits string) int {
 	return n
 }
 
+// Number64 is Number for 64 bits.
 func Number64(digits string) int64 {
 	n, _ := strconv.ParseInt(digits, 10, 64)
 	return n

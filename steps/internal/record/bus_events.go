@@ -9,8 +9,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
-// busEvents selects the bus frames with new information, since nodes repeat their state many times a second.
-type busEvents struct {
+// BusEvents selects the bus frames with new information, since nodes repeat their state many times a second.
+type BusEvents struct {
 	name    func(id string) string
 	senders map[string]*senderState // last state, by sender
 	lost    map[frameRoute]bool     // whether the last frame was lost
@@ -28,13 +28,14 @@ type frameRoute struct {
 	frameType bus.Type
 }
 
-func NewBusEvents(name func(id string) string) *busEvents {
-	return &busEvents{name: name, senders: map[string]*senderState{}, lost: map[frameRoute]bool{}}
+// NewBusEvents makes a selector that names nodes by a function of their id.
+func NewBusEvents(name func(id string) string) *BusEvents {
+	return &BusEvents{name: name, senders: map[string]*senderState{}, lost: map[frameRoute]bool{}}
 }
 
 // Next describes a frame and reports whether to keep it. It keeps a PING or PONG only if the sender's state or gossip
 // has changed, or if it is the first one dropped.
-func (b *busEvents) Next(s *bus.Seen) (text string, isNews bool) {
+func (b *BusEvents) Next(s *bus.Seen) (text string, isNews bool) {
 	f, lostBefore := s.Frame, b.lost[frameRoute{s.From, s.To, s.Frame.Type}]
 	b.lost[frameRoute{s.From, s.To, f.Type}] = s.Dropped
 	if f.IsLight() {
@@ -57,7 +58,7 @@ func (b *busEvents) Next(s *bus.Seen) (text string, isNews bool) {
 }
 
 // state describes the sender of a frame by its header.
-func (b *busEvents) state(f *bus.Frame) string {
+func (b *BusEvents) state(f *bus.Frame) string {
 	text := fmt.Sprintf("epoch %d, config epoch %d, ", f.CurrentEpoch, f.ConfigEpoch)
 	if f.Primary != "" {
 		text += "replica of " + b.name(f.Primary)
@@ -74,7 +75,7 @@ func (b *busEvents) state(f *bus.Frame) string {
 }
 
 // gossip describes new information about other nodes. A node that was never suspected is not mentioned.
-func (b *busEvents) gossip(sender *senderState, gossip []bus.Gossip) (new []string) {
+func (b *BusEvents) gossip(sender *senderState, gossip []bus.Gossip) (new []string) {
 	for _, g := range gossip {
 		what := ""
 		switch {
@@ -97,7 +98,7 @@ func (b *busEvents) gossip(sender *senderState, gossip []bus.Gossip) (new []stri
 }
 
 // describe describes a frame that is neither ping, pong nor meet.
-func (b *busEvents) describe(f *bus.Frame) string {
+func (b *BusEvents) describe(f *bus.Frame) string {
 	switch f.Type {
 	case bus.Fail:
 		return b.name(f.About) + " has failed"

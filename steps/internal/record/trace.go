@@ -45,6 +45,7 @@ func (e tracedExchange) texts() (request, reply string) {
 // pushMarker stands in for the request of a message that a node sent on its own.
 const pushMarker = "(unasked)"
 
+// Add adds an exchange with a node.
 func (t *Trace) Add(node string, e wire.Exchange) {
 	next := tracedExchange{e, node}
 	if t.All != nil {
@@ -100,4 +101,5 @@ func (t *Trace) Since(began time.Time) (all []reports.Exchange, dropped int) {
 	return all, t.dropped
 }
 
+// MillisSince returns the milliseconds from began to at, or 0 if at is earlier.
 func MillisSince(began, at time.Time) int64 { return max(0, at.Sub(began).Milliseconds()) }

@@ -8,6 +8,7 @@ func StrangerFrame(t bus.Type) bus.Frame {
 		Flags: bus.FlagPrimary | bus.FlagMyself}
 }
 
+// StrangerPing returns the bytes of a PING from a node that the cluster does not know.
 func StrangerPing() []byte {
 	f := StrangerFrame(bus.Ping)
 	return f.Bytes()

@@ -48,6 +48,7 @@ func CommandName(args []string) string {
 // Reply shortens a reply for the report.
 func Reply(reply wire.Value) string { return Text(reply.Head(textBytes)) }
 
+// Text shortens a text for the report.
 func Text(text string) string { return Truncated(text, textBytes) }
 
 // Truncated shortens a text to a number of bytes without splitting a rune.

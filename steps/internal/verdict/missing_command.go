@@ -24,6 +24,7 @@ func (a *MissingCommand) Error() string {
 	return reports.NotThere(a.Command, "node "+a.Node+" answered "+a.Reply)
 }
 
+// IsMissingCommand reports whether an error is, or wraps, a MissingCommand.
 func IsMissingCommand(err error) bool {
 	var a *MissingCommand
 	return errors.As(err, &a)
@@ -36,6 +37,7 @@ var UnknownCommand = regexp.MustCompile(
 		`\b(command|subcommand)\b.*\b(unknown|not (found|known|recognized))\b|\bnot (yet )?(supported|implemented)\b|\bunimplemented\b|` +
 		`\bno (handler|implementation)\b|\b(bad|illegal) (command|cmd)\b|\b(know|understand|handle|support|recognize) (the |this )?(command|cmd)\b`)
 
+// IsUnknownCommand reports whether a reply says that the server does not have the command.
 func IsUnknownCommand(reply wire.Value) bool {
 	return reply.IsError() && UnknownCommand.MatchString(reply.Text)
 }

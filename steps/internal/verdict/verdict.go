@@ -126,6 +126,7 @@ type Violation struct {
 
 func (v *Violation) Error() string { return "invariant: " + v.Text }
 
+// Violated returns the error for a broken invariant.
 func Violated(node, format string, args ...any) error {
 	return &Violation{node, fmt.Sprintf(format, args...)}
 }

@@ -27,6 +27,7 @@ type ClusterClient struct {
 	Moved, Ask, TryAgain int
 }
 
+// NewClusterClient returns a client that knows only one address. trace gets its exchanges, and may be nil.
 func NewClusterClient(ctx context.Context, start string, trace func(string, wire.Exchange)) *ClusterClient {
 	return &ClusterClient{Ctx: ctx, trace: trace, start: start, conns: map[string]*wire.Conn{}}
 }
@@ -68,6 +69,7 @@ func (c *ClusterClient) Do(key string, args ...string) (wire.Value, error) {
 	return wire.Value{}, fmt.Errorf("%s was redirected %d times", show.Command(args), maxRedirections)
 }
 
+// Set implements KeyValueClient.
 func (c *ClusterClient) Set(key, value string) error {
 	reply, err := c.Do(key, "SET", key, value)
 	if err == nil && reply.IsError() {
@@ -89,6 +91,7 @@ func (c BatchClient) setAll(keys []string, value string) error {
 	return err
 }
 
+// Get implements KeyValueClient.
 func (c *ClusterClient) Get(key string) (string, error) {
 	reply, err := c.Do(key, "GET", key)
 	if err == nil && reply.IsError() {
@@ -197,6 +200,7 @@ func (c *ClusterClient) Forget() {
 	}
 }
 
+// Close closes all connections.
 func (c *ClusterClient) Close() {
 	for _, conn := range c.conns {
 		conn.Close()

@@ -19,6 +19,7 @@ type PendingReply struct {
 	Err     error // why the connection ended
 }
 
+// Close closes its connections.
 func (x *PendingReply) Close() {
 	for _, conn := range []*wire.Conn{x.Conn, x.Spare} {
 		if conn != nil {
@@ -43,6 +44,7 @@ func (x *PendingReply) Receive(ctx context.Context, limit time.Duration) {
 	}
 }
 
+// WhyNoReply describes a reply that has not arrived.
 func (x *PendingReply) WhyNoReply() string {
 	if x.Err != nil {
 		return "no answer: " + x.Err.Error()
@@ -65,6 +67,7 @@ func (x *NamedClient) Describe() string {
 	return x.WhyNoReply()
 }
 
+// FindNamedClient returns the client with a name, or nil.
 func (w *World) FindNamedClient(name string) *NamedClient {
 	for _, x := range w.NamedClients {
 		if x.Name == name {
@@ -74,6 +77,7 @@ func (w *World) FindNamedClient(name string) *NamedClient {
 	return nil
 }
 
+// AddBlockedClient sends a request from a new named client, and waits until the node has blocked it.
 func (w *World) AddBlockedClient(m *cluster.Member, name string, args []string) error {
 	before, err := m.Info(w.Ctx, "INFO", "clients")
 	if err != nil {

@@ -143,7 +143,8 @@ func (w *World) CheckKeys(m *cluster.Member, got, want []string) error {
 	return w.Check(m.Name, true, "", "")
 }
 
-func (w *World) KeyCounts(subject string, count int) error {
+// CheckKeyCount checks DBSIZE of every node of a subject.
+func (w *World) CheckKeyCount(subject string, count int) error {
 	return w.Each(subject, func(m *cluster.Member) error {
 		n, err := w.AskInt(m, "DBSIZE")
 		if err != nil {
@@ -153,7 +154,8 @@ func (w *World) KeyCounts(subject string, count int) error {
 	})
 }
 
-func (w *World) ReadsAllBack() error {
+// ReadBack checks that a cluster client reads the value of each key of the dataset.
+func (w *World) ReadBack() error {
 	c, err := w.ClusterClient()
 	if err != nil {
 		return err

@@ -19,6 +19,7 @@ func (w *World) SetOption(name, value string) error {
 	return w.Each("every node", func(m *cluster.Member) error { return w.SetOptionOf(m, name, value) })
 }
 
+// SetOptionOf changes an option of one node until the scenario ends.
 func (w *World) SetOptionOf(m *cluster.Member, name, value string) error {
 	before, err := w.Ask(m, "CONFIG", "GET", name)
 	if err != nil {

@@ -29,6 +29,7 @@ func (w *World) NewPuppet(name, id string) error {
 	return nil
 }
 
+// Puppet returns a puppet by name.
 func (w *World) Puppet(name string) (*puppet.Puppet, error) {
 	if p := w.Puppets[name]; p != nil {
 		return p, nil
@@ -36,6 +37,7 @@ func (w *World) Puppet(name string) (*puppet.Puppet, error) {
 	return nil, verdict.InvalidStep("there is no puppet %s", name)
 }
 
+// WithPuppet calls do with a puppet.
 func (w *World) WithPuppet(name string, do func(*puppet.Puppet) error) error {
 	p, err := w.Puppet(name)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 func (t *topic) keyCountStatements() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the key counts? of `+step.Who+` (?:is|are) (\d+)`, t.KeyCounts).Sends("DBSIZE"),
+		step.Define(`the key counts? of `+step.Who+` (?:is|are) (\d+)`, t.CheckKeyCount).Sends("DBSIZE"),
 		step.Define(`the key counts of the nodes add up to (\d+)`, t.keyCountsAddUp).Sends("DBSIZE"),
 		step.Define(
 			`each node's share of the keys is what its share of the slots predicts, within (\d+) standard deviations`,

@@ -39,7 +39,7 @@ func (t *topic) keyStatements() []step.Sentence {
 		step.Define(`each key is stored on the node that owns its slot, and nowhere else`, t.keysAreOnOwners).
 			Sends("KEYS *").
 			Formerly(`each of the keys lies on the node that owns its slot, and nowhere else`),
-		step.Define(`a cluster client reads every one of the keys back`, t.ReadsAllBack).
+		step.Define(`a cluster client reads every one of the keys back`, t.ReadBack).
 			Sends("CLUSTER SLOTS").OnAnyShape(),
 		step.Define(`it was redirected at least once`, t.wasRedirected).OnAnyShape(),
 		step.Define(`it was not redirected at all`, t.wasNotRedirected),

@@ -235,7 +235,7 @@ func (t *topic) keysAreOnlyOn(name, other string) error {
 	if err := t.keysAreOn(name); err != nil {
 		return err
 	}
-	return t.KeyCounts("node "+other, 0)
+	return t.CheckKeyCount("node "+other, 0)
 }
 
 func (t *topic) migrateFails(slot int, from, to, want string) error {

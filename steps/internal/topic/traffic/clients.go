@@ -93,7 +93,7 @@ func (t *topic) stopClients() error {
 }
 
 func (t *topic) acknowledgedWritesAreThere() error {
-	if err := t.ReadsAllBack(); err != nil {
+	if err := t.ReadBack(); err != nil {
 		return err
 	}
 	primaries, err := t.CurrentPrimaries()
