@@ -71,8 +71,9 @@ type Cluster struct {
 	tls     *tls.Config         // for clients; nil without TLS
 	files   server.Certificates // created for the cluster
 
-	mu    sync.Mutex
-	nodes []*Node
+	mu     sync.Mutex
+	nodes  []*Node
+	panics []error // of nodes that have stopped
 }
 
 // drawPorts is ports.Free. A test replaces it, to get ports that are taken.
@@ -245,13 +246,17 @@ func (c *Cluster) Addrs() (addrs []string) {
 	return addrs
 }
 
-// Close kills all nodes and removes what Start has created. It may be called twice.
+// Close kills all nodes and removes what Start has created. It may be called twice. If a node has ever stopped
+// because of a panic, that is the error.
 func (c *Cluster) Close() error {
 	for _, n := range c.Nodes() {
 		n.Kill()
 	}
+	c.mu.Lock()
+	err := errors.Join(c.panics...)
+	c.mu.Unlock()
 	if c.remove {
-		return os.RemoveAll(c.dir)
+		return errors.Join(err, os.RemoveAll(c.dir))
 	}
-	return nil
+	return err
 }

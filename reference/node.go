@@ -18,6 +18,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/command"
 	"github.com/clusterspec/clusterspec/reference/config"
+	"github.com/clusterspec/clusterspec/reference/internal/crash"
 	"github.com/clusterspec/clusterspec/reference/node"
 	"github.com/clusterspec/clusterspec/reference/server"
 )
@@ -132,6 +133,7 @@ func (n *Node) startOnce() error {
 	if n.server != nil && !n.server.Ended() {
 		return nil
 	}
+	n.release()
 	options, err := n.configuration()
 	if err != nil {
 		return fmt.Errorf("starting node %s: %w", n.addr, err)
@@ -143,6 +145,7 @@ func (n *Node) startOnce() error {
 	}
 	s, err := server.Start(server.Options{Config: options, Log: &n.log, Links: nodeLinks{&n.cluster.network, n}})
 	if err != nil {
+		n.notePanic(err)
 		return fmt.Errorf("starting node %s: %w", n.addr, err)
 	}
 	n.server, n.resume, n.neverRan = s, nil, false
@@ -180,7 +183,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	}
 	n.resumeLocked()
 	err := n.server.Stop(ctx)
-	n.server = nil
+	n.release()
 	return err
 }
 
@@ -190,7 +193,24 @@ func (n *Node) Kill() {
 	defer n.mu.Unlock()
 	if n.server != nil {
 		n.server.Kill()
-		n.server, n.resume = nil, nil
+		n.release()
+	}
+}
+
+// release lets go of the node's server.
+func (n *Node) release() {
+	if n.server != nil && n.server.Ended() {
+		n.notePanic(n.server.Wait())
+	}
+	n.server, n.resume = nil, nil
+}
+
+// notePanic keeps the reason for the end of a server for Cluster.Close, if it is a panic.
+func (n *Node) notePanic(reason error) {
+	if errors.As(reason, new(*crash.Panic)) {
+		n.cluster.mu.Lock()
+		defer n.cluster.mu.Unlock()
+		n.cluster.panics = append(n.cluster.panics, fmt.Errorf("node %s: %w", n.addr, reason))
 	}
 }
 

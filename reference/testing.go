@@ -14,7 +14,7 @@ type TB interface {
 }
 
 // StartCluster starts a cluster for a test, and stops it with all its files, ports and goroutines at the end. If the
-// test has failed, the logs of the nodes are added to its output.
+// test has failed, the logs of the nodes are added to its output. A node that panics fails the test.
 func StartCluster(t TB, o Options) *Cluster {
 	t.Helper()
 	c, err := Start(t.Context(), o)

@@ -68,6 +68,11 @@ func (w *BaseWriter) Finish() []byte { return w.buf }
 // Library writes a function library.
 func (w *BaseWriter) Library(source []byte) { w.command("FUNCTION", []byte("LOAD"), source) }
 
+// SlotImport writes an atomic migration in progress, as a primary of Redis reports it to its replicas.
+func (w *BaseWriter) SlotImport(m rdb.SlotImport) {
+	w.command("CLUSTER", []byte("SYNCSLOTS"), []byte("CONF"), []byte("ASM-TASK"), []byte(m.Text()))
+}
+
 func (w *BaseWriter) command(name string, words ...[]byte) {
 	w.buf = resp.AppendCommand(w.buf, append([][]byte{[]byte(name)}, words...)...)
 }

@@ -50,7 +50,7 @@ func (m *Machine) Tick(now clock.Instant) {
 // (clusterNodeCronHandleReconnect).
 func (m *Machine) connectPeers() {
 	m.suspects = 0
-	handshakeTimeout := max(m.options.NodeTimeout, handshakeTimeoutMin)
+	handshakeTimeout := m.handshakeTimeout()
 	var overdue []*Peer
 	for _, p := range m.peers {
 		switch {
@@ -105,6 +105,7 @@ func (m *Machine) checkPeers() replicaCounts {
 			m.count(&c, p)
 		}
 		m.dropStaleLink(p, half)
+		m.meetAgain(p)
 		switch {
 		case p.outbound != nil && p.PingSent == 0 && m.now.Mono-p.pongReceivedAt > interval:
 			m.sendPing(p.outbound, bus.TypePing)

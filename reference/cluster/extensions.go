@@ -60,6 +60,9 @@ func (m *Machine) learnExtensions(sender *Peer, f *bus.Frame) {
 	}
 	for _, e := range f.Ext.Forgotten {
 		p := m.byID.find(&e.ID)
+		if p == m.self {
+			sender.unconfirmed = false // it has known us
+		}
 		if p == nil || p == m.self || p == sender || p == m.self.Primary {
 			continue
 		}

@@ -130,6 +130,7 @@ func (m *Machine) load(f *nodesconf.File) error {
 		m.currentEpoch += 100
 		m.self.ConfigEpoch = m.currentEpoch
 	}
+	m.doubtLoaded()
 	own := f.Myself()
 	return errors.Join(m.loadOpen(&m.migrating, own.Migrating), m.loadOpen(&m.importing, own.Importing))
 }

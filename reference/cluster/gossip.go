@@ -142,10 +142,11 @@ func (m *Machine) learnNewAddress(p *Peer, g *bus.Gossip) {
 	}
 }
 
-// learnPong takes the time of the last pong from gossip, which saves a ping.
+// learnPong takes the time of the last pong from gossip, which saves a ping. A node that is down for us has to be
+// pinged, as only its own pong clears the flag.
 func (m *Machine) learnPong(p *Peer, g *bus.Gossip) {
 	at := clock.Millis(g.PongReceivedSeconds) * 1000
-	if p.PingSent == 0 && at > p.PongReceived &&
+	if !p.down() && p.PingSent == 0 && at > p.PongReceived &&
 		(at <= m.now.Wall+gossipTolerance || m.defects.Has(defect.FuturePongsBelieved)) && m.countReports(p) == 0 {
 		m.setPongReceived(p, at, m.now.Mono-(m.now.Wall-at))
 	}

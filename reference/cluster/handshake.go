@@ -105,6 +105,7 @@ func (m *Machine) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
 	if p.IsReplica() {
 		m.unbindAll(p) // SETSLOT NODE may have used the random id
 	}
+	m.doubt(p)
 	m.note(PeerMet, p, 0, "")
 	m.save(false)
 	return true

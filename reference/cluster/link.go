@@ -19,6 +19,7 @@ type link struct {
 	createdAt clock.Instant
 	remoteIP  string
 	localIP   string
+	opener    bus.NodeID // of an accepted link: the sender of its last frame, known or not
 }
 
 // LinkInfo describes a link for CLUSTER LINKS.
@@ -68,6 +69,9 @@ func (m *Machine) Closed(now clock.Instant, id LinkID) {
 	}
 	if l.outbound && !l.connected {
 		m.dialFailed(l.peer)
+	}
+	if !l.outbound {
+		m.confirmByEnd(l)
 	}
 	m.dropLink(l)
 }

@@ -55,6 +55,8 @@ type Peer struct {
 	votedFor       *Peer            // that replica
 	orphanedAt     clock.Millis     // since when it has no working replica; never: it has one, or needs none
 	promoted       bool             // for defect.PromotedGetNoSpares: it was a replica, and has had none
+	unconfirmed    bool             // it may not know us (onesided.go)
+	metAt          clock.Millis     // when our side of the handshake was complete, or we repeated MEET
 	extra          []nodesconf.Pair // unknown fields from nodes.conf
 	inbound        *link            // the link that we accepted
 	secret         bus.NodeID       // its internal secret in its last ping; zero: none

@@ -27,6 +27,9 @@ func (m *Machine) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes 
 	case sender != nil && !l.outbound:
 		m.adopt(l, sender)
 	}
+	if !l.outbound {
+		m.confirmByFrame(l, sender, f)
+	}
 	if sender != nil {
 		m.learnHeader(sender, f)
 	}

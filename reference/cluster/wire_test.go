@@ -589,3 +589,22 @@ func TestOutdatedElection(t *testing.T) {
 		t.Errorf("%d requests in a new epoch, want 3", requests)
 	}
 }
+
+// TestFailedNodeIsPinged: only its own pong clears FAIL, so pongs in gossip must not save the ping.
+func TestFailedNodeIsPinged(t *testing.T) {
+	l := startConnected(t, ofPrimary)
+	l.m.Interference().NoRandomPings = true
+	p := l.m.Peer(bus.NodeID([]byte(idS)))
+	failure := l.from(idB, bus.TypeFail)
+	failure.Failed = p.ID
+	l.receive(idB, failure)
+	for end := l.now + l.m.Options().NodeTimeout; l.now < end; l.pass(1000) {
+		f := l.from(idB, bus.TypePing)
+		f.Gossip = []bus.Gossip{{ID: p.ID, PongReceivedSeconds: uint32(at(l.now).Wall / 1000), IP: p.IP, Port: p.Port,
+			BusPort: p.BusPort, Flags: bus.FlagReplica}}
+		l.receive(idB, f)
+	}
+	if p.Failed() {
+		t.Error("the node is still in FAIL")
+	}
+}

@@ -15,14 +15,16 @@
 // It then carries out the Effects that Turn returned, in this order:
 //
 //  0. If Effects.Sleep is set, block for that time.
-//  1. If Effects.Save is set, write nodes.conf (atomically, and with fsync if Sync is set) before sending anything, and
-//     call Saved with the result. If that failed, drop the rest of these Effects, call Turn again, and carry out what
-//     that returns: it ends the node if the cluster machine asked for the save, as an unsaved vote must not be cast.
-//  2. If Effects.Append is set, append its Data to the append-only file, fsync the whole file if Sync is set, and call
+//  1. If Effects.Append is set, append its Data to the append-only file, fsync the whole file if Sync is set, and call
 //     Appended with the result. If that succeeded and there is a Switch, make it and call FilesSwitched; a Switch with
 //     First comes before the data. If one of the two methods returns an Exit, do that and nothing else: with
 //     appendfsync always, nothing may be sent that can still be lost. If Flush is set, start an fsync in the background
-//     in any case, and call Flushed when it is done. Then carry out the steps of Effects.Dump that are AtOnce.
+//     in any case, and call Flushed when it is done. Then set Effects.Append to nil. This comes before nodes.conf, so
+//     that a node that restarts as the owner of a slot has the keys that came with it.
+//  2. If Effects.Save is set, write nodes.conf (atomically, and with fsync if Sync is set) before sending anything, and
+//     call Saved with the result. If that failed, drop the rest of these Effects, call Turn again, and carry out what
+//     that returns: it ends the node if the cluster machine asked for the save, as an unsaved vote must not be cast.
+//     Then carry out the steps of Effects.Dump that are AtOnce.
 //  3. Write Conn.Out of every Conn in Effects.Write, in order for each Conn. Write later what the socket does not
 //     accept.
 //  4. Close every Conn in Effects.Close; one with CloseAfterWrite only when its Out is empty. Abandon a Conn that is

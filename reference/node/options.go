@@ -85,6 +85,7 @@ func clusterOptions(o *config.Config) cluster.Options {
 		CountsNodes:       command.CountsNodes(o),
 		GossipPercent:     int(o.Int("cluster-message-gossip-perc")),
 		LostIsFailed:      command.LostIsFailed(o),
+		Seeded:            o.String("cluster-seeds") != "",
 		Noting:            notingByLevel[o.String("loglevel")],
 	}
 }

@@ -72,6 +72,7 @@ func (n *Node) reload(read func(load bool) (*aof.Folder, error), done func(error
 		n.loading = nil
 		n.engine.EndLoading(r.l.keys, 0)
 		n.engine.SetStreamDatabase(database)
+		n.engine.EndWatching()
 		done(err)
 	}
 	n.engine.BeginLoading(r.total)

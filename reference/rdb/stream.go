@@ -53,8 +53,12 @@ func appendGroup(dst []byte, g *keyspace.StreamGroup, typ byte, pack *packer) []
 		dst = binary.LittleEndian.AppendUint64(p.ID.AppendBytes(dst), uint64(p.DeliveredAt))
 		dst = appendLength(dst, uint64(p.Deliveries))
 	}
-	dst = appendLength(dst, uint64(len(g.Consumers())))
-	for _, c := range g.Consumers() {
+	consumers := g.Consumers()
+	if len(consumers) > 0 && consumers[0].Nobody && consumers[0].LenPending() == 0 {
+		consumers = consumers[1:] // it would be read as a consumer with an empty name
+	}
+	dst = appendLength(dst, uint64(len(consumers)))
+	for _, c := range consumers {
 		dst = binary.LittleEndian.AppendUint64(appendText(dst, c.Name, pack), uint64(c.Seen))
 		if typ >= typeStream3 {
 			dst = binary.LittleEndian.AppendUint64(dst, uint64(c.Active))
@@ -210,7 +214,9 @@ func (f *fields) consumer(g *keyspace.StreamGroup, typ byte, pending []delivered
 		return 0
 	}
 	c.Active = active
-	return f.assign(g, c, pending)
+	own = f.assign(g, c, pending)
+	c.Nobody = c.IsNobody()
+	return own
 }
 
 // unownedEntries decodes the pending entries without a consumer (XNACK). They are assigned to a nameless consumer, as

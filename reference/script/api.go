@@ -220,7 +220,10 @@ func (in *Interpreter) aclCheck(c lua.Call) int {
 	}
 	may, known := in.run.host.Allowed(args)
 	if !known {
-		return refuse(c, "Invalid command passed to redis.acl_check_cmd()")
+		return c.Raise(failure(c, in.Worded(errCheckedCommand)))
+	}
+	if host, ok := in.run.host.(interface{ Takes(args [][]byte) bool }); ok && !host.Takes(args) {
+		return c.Raise(failure(c, errCheckedArity))
 	}
 	return c.Return(lua.Bool(may))
 }

@@ -119,9 +119,31 @@ func field(m *lua.Machine, name string, v lua.Value) lua.Value {
 // replyDepthMax limits nested tables in a reply (LUAI_MAXCSTACK divided by 4 entries per table).
 const replyDepthMax = 1999
 
-// reply writes a Lua value as a reply (luaReplyToRedisReply). bools is set after redis.setresp(3), which has replies
-// for booleans.
-func reply(w *resp.Writer, v lua.Value, bools bool, depth int) {
+// replier writes a Lua value as a reply (luaReplyToRedisReply).
+type replier struct {
+	w     *resp.Writer
+	bools bool // after redis.setresp(3), which has replies for booleans
+	mark  int  // where the reply begins
+	cuts  int  // how often replyDepthMax was reached
+}
+
+// writeReply writes the result of a script.
+func writeReply(w *resp.Writer, v lua.Value, bools bool) {
+	r := replier{w: w, bools: bools, mark: len(w.Buf)}
+	if r.value(v, 0); r.endless() {
+		w.Buf = w.Buf[:r.mark]
+		w.Error("ERR the result of the script is too large, or contains itself")
+	}
+}
+
+// endless reports whether to give up: a small table that is part of itself twice has a reply without end.
+func (r *replier) endless() bool { return len(r.w.Buf)-r.mark > 2*memoryMax || r.cuts > 1000 }
+
+func (r *replier) value(v lua.Value, depth int) {
+	w := r.w
+	if r.endless() {
+		return
+	}
 	switch v.Kind() {
 	case lua.KindString:
 		text, _ := v.Str()
@@ -131,7 +153,7 @@ func reply(w *resp.Writer, v lua.Value, bools bool, depth int) {
 		w.Int(lua.Truncate(f))
 	case lua.KindBool:
 		switch {
-		case bools:
+		case r.bools:
 			w.Bool(v.Truth())
 		case v.Truth():
 			w.Int(1)
@@ -140,10 +162,11 @@ func reply(w *resp.Writer, v lua.Value, bools bool, depth int) {
 		}
 	case lua.KindTable:
 		if depth >= replyDepthMax {
+			r.cuts++
 			w.Error("ERR reached lua stack limit")
 			return
 		}
-		replyTable(w, v.Table(), bools, depth+1)
+		r.table(v.Table(), depth+1)
 	default:
 		w.Null()
 	}
@@ -157,22 +180,23 @@ func line(text string) string {
 	return text
 }
 
-func replyTable(w *resp.Writer, t *lua.Table, bools bool, depth int) {
-	if t.HasKeys() && replySpecial(w, t, bools, depth) {
+func (r *replier) table(t *lua.Table, depth int) {
+	if t.HasKeys() && r.special(t, depth) {
 		return
 	}
 	n := 0
 	for !t.Index(n + 1).IsNil() {
 		n++
 	}
-	w.Array(n)
+	r.w.Array(n)
 	for i := range n {
-		reply(w, t.Index(i+1), bools, depth)
+		r.value(t.Index(i+1), depth)
 	}
 }
 
-// replySpecial writes a table whose single field names a RESP type, and reports whether it is one.
-func replySpecial(w *resp.Writer, t *lua.Table, bools bool, depth int) bool {
+// special writes a table whose single field names a RESP type, and reports whether it is one.
+func (r *replier) special(t *lua.Table, depth int) bool {
+	w := r.w
 	if text, ok := t.Field("err").Str(); ok {
 		w.Error(lua.BeforeNUL(text))
 		return true
@@ -200,8 +224,8 @@ func replySpecial(w *resp.Writer, t *lua.Table, bools bool, depth int) bool {
 	if pairs := t.Field("map").Table(); pairs != nil {
 		w.Map(count(pairs))
 		pairs.Each(func(k, v lua.Value) bool {
-			reply(w, k, bools, depth)
-			reply(w, v, bools, depth)
+			r.value(k, depth)
+			r.value(v, depth)
 			return true
 		})
 		return true
@@ -209,7 +233,7 @@ func replySpecial(w *resp.Writer, t *lua.Table, bools bool, depth int) bool {
 	if members := t.Field("set").Table(); members != nil {
 		w.Set(count(members))
 		members.Each(func(k, _ lua.Value) bool {
-			reply(w, k, bools, depth)
+			r.value(k, depth)
 			return true
 		})
 		return true

@@ -103,7 +103,8 @@ func (in *Interpreter) begin(host Host, name string) {
 	in.run = run{host: host, name: name, proto: 2, replicate: true}
 }
 
-func (in *Interpreter) start(f *lua.Function, limit Limit, w *resp.Writer, args ...lua.Value) Outcome {
+func (in *Interpreter) start(f *lua.Function, limit Limit, w *resp.Writer, args ...lua.Value) (o Outcome) {
+	defer in.rescue(w, len(w.Buf), &o)
 	slice := min(limit.Slice, limit.Total)
 	v, result := in.machine.Run(f,
 		lua.Limit{Steps: slice, Rest: limit.Total - slice, Hold: limit.Hold, Memory: memoryMax}, args...)
@@ -111,7 +112,8 @@ func (in *Interpreter) start(f *lua.Function, limit Limit, w *resp.Writer, args 
 }
 
 // Continue resumes a paused script for this many steps.
-func (in *Interpreter) Continue(steps int, w *resp.Writer) Outcome {
+func (in *Interpreter) Continue(steps int, w *resp.Writer) (o Outcome) {
+	defer in.rescue(w, len(w.Buf), &o)
 	v, result := in.machine.Continue(steps)
 	return in.finish(v, result, w)
 }
@@ -130,19 +132,24 @@ func (in *Interpreter) finish(v lua.Value, result lua.Result, w *resp.Writer) (o
 	case lua.Paused:
 		return Outcome{Paused: true}
 	case lua.Done:
-		reply(w, v, in.run.proto == 3, 0)
+		writeReply(w, v, in.run.proto == 3)
 		if t := v.Table(); t != nil { // the error of a command, from redis.pcall
 			o.Counted = t.Field("ignore_error_stats_update").Truth()
 		}
 	case lua.Failed:
 		o.Counted = in.fail(v, w)
 	}
+	in.end()
+	return o
+}
+
+// end releases the state of a run.
+func (in *Interpreter) end() {
 	if in.Chance != nil {
 		*in.Chance = in.machine.Chance
 	}
 	in.machine.Clean()
 	in.run, in.debugger, in.machine.Debugger = run{}, nil, nil
-	return o
 }
 
 // fill sets a list to the given strings, which are copied together.

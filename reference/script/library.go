@@ -118,7 +118,7 @@ func (lib *Library) register(code *lua.Program, host Host, steps int) error {
 	m.Globals.Exchange(world)
 	lib.loading = true
 	in.begin(host, lib.Name)
-	v, result := m.Run(m.Load(code), lua.Limit{Steps: steps, Memory: memoryMax})
+	v, result := in.runRescued(m.Load(code), lua.Limit{Steps: steps, Memory: memoryMax})
 	lib.loading = false
 	m.Globals.Exchange(world)
 	m.Clean()

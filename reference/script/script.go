@@ -121,7 +121,12 @@ const textMax = 4 << 20
 type compiler func(text, name string) (*lua.Program, error)
 
 // compile compiles Lua code.
-func compile(text, name string, by compiler) (*lua.Program, error) {
+func compile(text, name string, by compiler) (_ *lua.Program, err error) {
+	defer func() {
+		if problem := recover(); problem != nil {
+			err = errors.New(internalError(problem))
+		}
+	}()
 	if len(text) > textMax {
 		return nil, fmt.Errorf("%s: the script is longer than %d bytes", name, textMax)
 	}

@@ -7,6 +7,8 @@ const (
 	ErrUnknownCommand = "ERR Unknown Redis command called from script"
 	ErrArity          = "ERR Wrong number of args calling Redis command from script"
 	ErrNotAllowed     = "ERR This Redis command is not allowed from script"
+	errCheckedCommand = "ERR Invalid command passed to redis.acl_check_cmd()"
+	errCheckedArity   = "ERR Wrong number of args for redis.acl_check_cmd()"
 )
 
 // valkeyWording has these errors as Valkey words them since a version.
@@ -16,6 +18,7 @@ var valkeyWording = map[string]struct{ since, text string }{
 	ErrUnknownCommand: {"8.0.0", "ERR Unknown command called from script"},
 	ErrArity:          {"8.0.0", "ERR Wrong number of args calling command from script"},
 	ErrNotAllowed:     {"9.0.0", "ERR This Valkey command is not allowed from script"},
+	errCheckedCommand: {"8.0.0", "ERR Invalid command passed to server.acl_check_cmd()"},
 }
 
 // Worded returns an error of redis.call in the words of the server that scripts see.

@@ -14,7 +14,7 @@ import (
 type driver struct {
 	node      *node.Node
 	config    *config.Config
-	nodesFile *nodesFile
+	saveNodes func(content []byte, sync bool) error // writes nodes.conf
 	dumper    *dumper
 	appender  *appender
 	log       *logger
@@ -65,8 +65,18 @@ func (d *driver) sleep(micros clock.Micros) {
 	}
 }
 
-// appendToFile carries out an AppendStep. An Exit ends the turn.
-func (d *driver) appendToFile(step *command.AppendStep) *node.Exit {
+// appendToFile carries out Effects.Append, and reports whether the turn may go on.
+func (d *driver) appendToFile(effects *node.Effects) bool {
+	step := effects.Append
+	if step == nil {
+		return true
+	}
+	effects.Append = nil // it is done, even if the other effects have to be repeated
+	d.exit = d.appendStep(step)
+	return d.exit == nil
+}
+
+func (d *driver) appendStep(step *command.AppendStep) *node.Exit {
 	files := step.Switch
 	if files != nil && files.First {
 		if exit := d.node.FilesSwitched(d.at, d.appender.change(files)); exit != nil {
@@ -102,18 +112,18 @@ func (d *driver) turn(s streams) time.Duration {
 		d.sleep(effects.Sleep)
 		now = d.now()
 	}
+	if !d.appendToFile(effects) {
+		return 0
+	}
 	if effects.Save != nil {
-		err := d.nodesFile.save(effects.Save, effects.Sync)
+		err := d.saveNodes(effects.Save, effects.Sync)
 		d.node.Saved(now, err)
 		if err != nil {
 			// Saving has failed, so only the replies to the failure itself may be sent in this turn.
 			d.log.print(node.Warning, err.Error())
-			effects = d.node.Turn(now)
-		}
-	}
-	if effects.Append != nil {
-		if d.exit = d.appendToFile(effects.Append); d.exit != nil {
-			return 0
+			if effects = d.node.Turn(now); !d.appendToFile(effects) {
+				return 0
+			}
 		}
 	}
 	d.log.replica.Store(d.node.IsReplica())

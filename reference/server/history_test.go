@@ -18,6 +18,7 @@ type event struct {
 	script bool       // run the commands in a script
 	n      int        // milliseconds, bytes or changes
 	chance uint64     // seed for concurrent work
+	member int        // in a cluster: the node, from 1
 }
 
 type eventKind uint8
@@ -30,9 +31,14 @@ const (
 	killNow
 	cutPower
 	start // start with the options words[0], after a SHUTDOWN if the node is running
+	shift // in a cluster, move keys to another node: words[0] has the way, and the hash tag of a slot
 )
 
 func (e event) String() string {
+	if member := e.member; member > 0 {
+		e.member = 0
+		return fmt.Sprintf("node %d: %s", member, e.String())
+	}
 	switch e.kind {
 	case pass:
 		return fmt.Sprintf("%d ms pass", e.n)

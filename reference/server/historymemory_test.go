@@ -3,6 +3,7 @@ package server
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -33,27 +34,35 @@ var (
 )
 
 // TestHistories runs nodes through kills, power cuts, full disks, restarts and changed options, with a simulated disk,
-// and checks their data after each start. A long run: go test ./reference/server -run 'TestHistories$' -histories
-// 100000 -timeout 0
+// and checks their data after each start. In the histories of a cluster, keys also move between the nodes. A long run:
+// go test ./reference/server -run 'TestHistories$' -histories 100000 -timeout 0
 func TestHistories(t *testing.T) {
+	t.Run("node", func(t *testing.T) {
+		tryHistories(t, *histories, func(seed uint64) []event { return drawHistory(seed, false) },
+			func(log io.Writer, events []event) error { return play(newMemoryNode(log), events) })
+	})
+	t.Run("cluster", func(t *testing.T) { tryHistories(t, *histories/5, drawClusterHistory, playCluster) })
+}
+
+// tryHistories plays histories, and reduces those that fail to the events that matter.
+func tryHistories(t *testing.T, count int, draw func(seed uint64) []event, play func(io.Writer, []event) error) {
 	var next, failed atomic.Int64
 	var all sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		all.Go(func() {
-			for i := next.Add(1) - 1; i < int64(*histories) && failed.Load() < 3; i = next.Add(1) - 1 {
+			for i := next.Add(1) - 1; i < int64(count) && failed.Load() < 3; i = next.Add(1) - 1 {
 				if i > 0 && i%10_000 == 0 {
 					fmt.Fprintf(os.Stderr, "%d histories, from seed %d on\n", i, *historySeed)
 				}
 				seed := *historySeed + uint64(i)
-				events := drawHistory(seed, false)
-				if play(newMemoryNode(io.Discard), events) == nil {
+				events := draw(seed)
+				if play(io.Discard, events) == nil {
 					continue
 				}
 				failed.Add(1)
-				events = shrink(events,
-					func(events []event) bool { return play(newMemoryNode(io.Discard), events) != nil })
+				events = shrink(events, func(events []event) bool { return play(io.Discard, events) != nil })
 				var log bytes.Buffer
-				err := play(newMemoryNode(&log), events)
+				err := play(&log, events)
 				t.Errorf("seed %d: %v\nThe history:\n%sThe log:\n%s", seed, err, describe(events),
 					lastLines(log.String(), 20))
 			}
@@ -100,6 +109,8 @@ type memoryNode struct {
 	jobs    []func() // pending work in the background
 	early   int      // kill the next process at this change
 	rand    *rand.Rand
+	streams streams // the network of a cluster; nil: none
+	seed    uint64
 }
 
 func newMemoryNode(log io.Writer) *memoryNode {
@@ -148,13 +159,18 @@ func (n *memoryNode) begin(options []string) error {
 	n.jobs, n.replies, n.rand = nil, nil, rand.New(rand.NewPCG(1, 1))
 	log := newLogger(n.log, parsed)
 	began := n.time
-	life, err := startNode(n.disk, parsed, log,
-		node.Config{Options: parsed, Port: 6379, Seed: 1, Now: clock.Instant{Wall: n.now()}})
+	const nodesConf = "/data/nodes.conf"
+	port := uint16(parsed.Int("port"))
+	saved, _ := n.disk.read(nodesConf) // there is none at the first start
+	n.seed++
+	life, err := startNode(n.disk, parsed, log, node.Config{Options: parsed, Port: port, BusPort: port + busPortOffset,
+		NodesConf: saved, Seed: n.seed, Now: clock.Instant{Wall: n.now()}})
 	if err != nil {
 		return err
 	}
 	d := &driver{node: life, config: parsed, log: log, start: began, clock: func() time.Time { return n.time },
 		ready: make(chan struct{}), links: wholeNetwork{}}
+	d.saveNodes = func(content []byte, _ bool) error { return putFile(n.disk, nodesConf, content) }
 	d.dumper = newDumper(n.disk, parsed, nil)
 	d.appender = &appender{disk: n.disk, options: parsed, background: func(f func()) { n.jobs = append(n.jobs, f) },
 		flushed: func(err error) { life.Flushed(d.now(), err) }}
@@ -200,7 +216,7 @@ func (n *memoryNode) findStrays() error {
 	return nil
 }
 
-func (n *memoryNode) turn() { n.sleep = n.driver.turn(n) }
+func (n *memoryNode) turn() { n.sleep = n.driver.turn(cmp.Or[streams](n.streams, n)) }
 
 // work runs a random job of the background work, if there is any.
 func (n *memoryNode) work() bool {

@@ -47,9 +47,13 @@ func (l *logger) print(level node.Level, text string) {
 
 // printAs writes a line with another role: C is a process without a node yet.
 func (l *logger) printAs(role rune, level node.Level, text string) {
-	if level < levels[l.config.String("loglevel")] {
-		return
+	if level >= levels[l.config.String("loglevel")] {
+		l.write(role, level, text)
 	}
+}
+
+// write writes a line of any level.
+func (l *logger) write(role rune, level node.Level, text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()

@@ -50,7 +50,7 @@ func (s *Server) findCluster() {
 			}
 		}
 	})
-	go func() {
+	s.background(func() {
 		search := search{server: s, logged: map[string]string{}}
 		for {
 			var again <-chan time.Time
@@ -64,7 +64,7 @@ func (s *Server) findCluster() {
 			case <-again:
 			}
 		}
-	}()
+	})
 }
 
 // look queries seeds if necessary, and returns when to look again; 0: there are none.

@@ -21,6 +21,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/internal/crash"
 	"github.com/clusterspec/clusterspec/reference/node"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
 )
@@ -61,7 +62,8 @@ type Server struct {
 	done      chan struct{}
 	err       error // reason for the end; set before done is closed
 
-	killReason error // set before killed is closed
+	killReason error                       // set before killed is closed
+	panicked   atomic.Pointer[crash.Panic] // the first panic; nil: none
 }
 
 // loop is the event loop of a node.
@@ -94,7 +96,11 @@ func Start(o Options) (*Server, error) {
 		s.log.print(node.Notice,
 			fmt.Sprintf("clusterspec %s, Port: %d, PID: %d", buildVersion(), s.config.Int("port"), os.Getpid()))
 	}
-	n, err := s.open()
+	var n *node.Node
+	if !s.protect(func() { n, err = s.open() }) {
+		s.nodesFile.close()
+		err = loggedError{s.panicked.Load()}
+	}
 	if err != nil {
 		closeAll(listeners)
 		return nil, err
@@ -102,7 +108,7 @@ func Start(o Options) (*Server, error) {
 	s.log.replica.Store(n.IsReplica())
 	s.logStart()
 	s.driver = &driver{
-		ready: make(chan struct{}), node: n, config: s.config, nodesFile: s.nodesFile, log: s.log,
+		ready: make(chan struct{}), node: n, config: s.config, saveNodes: s.nodesFile.save, log: s.log,
 		oom: newOOMScore(s.config, s.log), start: s.start, clock: time.Now, links: o.Links, killing: s.killed,
 		alone: o.alone && runtime.GOMAXPROCS(0) > 1,
 	}
@@ -113,8 +119,8 @@ func Start(o Options) (*Server, error) {
 	s.driver.dumper = newDumper(systemDisk{}, s.config, func(run uint64, err error) {
 		s.loop.do(func() { n.Dumped(s.driver.now(), run, err) })
 	})
-	go s.driver.dumper.work()
-	s.driver.appender = &appender{disk: systemDisk{}, options: s.config, background: func(f func()) { go f() },
+	s.background(s.driver.dumper.work)
+	s.driver.appender = &appender{disk: systemDisk{}, options: s.config, background: s.background,
 		flushed: func(err error) {
 			s.loop.do(func() { n.Flushed(s.driver.now(), err) })
 		}}
@@ -129,7 +135,10 @@ func Start(o Options) (*Server, error) {
 	clients := newClientPort(s)
 	s.config.Apply, s.bus = clients.follow, clients.bus
 	s.reachedAt(clients.bind, cmp.Or(clients.port, clients.tlsPort))
-	s.driver.turn(s.loop) // saves the nodes.conf of a fresh node before any other node learns of it
+	// The first turn saves the nodes.conf of a fresh node before any other node learns of it.
+	if !s.protect(func() { s.driver.turn(s.loop) }) {
+		s.driver.killed = true
+	}
 	if s.driver.over() {
 		s.serve()
 		return nil, s.err
@@ -291,11 +300,13 @@ func startNode(d disk, options *config.Config, log *logger, cfg node.Config) (n 
 // loggedError is an error that was logged already.
 type loggedError struct{ error }
 
+func (e loggedError) Unwrap() error { return e.error }
+
 func (s *Server) serve() {
-	s.loop.run()
+	s.protect(s.loop.run)
 	s.driver.dumper.close()
 	s.driver.appender.close()
-	s.driver.node.Close()
+	s.protect(s.driver.node.Close)
 	s.nodesFile.close()
 	if path := s.config.String("unixsocket"); path != "" && s.driver.exit != nil {
 		os.Remove(inDir(s.config, path))
@@ -306,7 +317,9 @@ func (s *Server) serve() {
 			s.err = loggedError{errors.New(exit.Message)}
 		}
 	}
-	if s.driver.killed {
+	if err := s.panicked.Load(); err != nil {
+		s.err = loggedError{err}
+	} else if s.driver.killed {
 		<-s.killed
 		s.err = s.killReason
 	}

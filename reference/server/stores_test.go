@@ -13,8 +13,9 @@ import (
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
-// testdata/stores has files written by our first release and by redis-server 7.0.15, as they were after a kill:
-// nodes.conf, dump.rdb and appendonlydir, and the digests of the keys according to redis-server.
+// testdata/stores has files written by our releases and by redis-server 7.0.15, as they were after a kill: nodes.conf,
+// dump.rdb and appendonlydir, and the digests of the keys according to redis-server. Those of b9717208 have the newer
+// data types, and its own digests.
 
 // storeDigests returns the current digests of the keys in a store's file.
 func storeDigests(t *testing.T, file []byte, ask func(words ...string) string) string {
@@ -42,6 +43,7 @@ func copyStore(t *testing.T, name string) string {
 // TestOldStoresOpen: a node loads all keys, its id and its slots from files of earlier releases.
 func TestOldStoresOpen(t *testing.T) {
 	for name, id := range map[string]string{"7390aa1": "3e4333489d84b52c5d2e1288d7724ce814c48669",
+		"b9717208":     "a5db4915f12c30c49788d983ec2efe926b146d66",
 		"redis-7.0.15": "a58e063bf64e1a957164a43a1b777de0117f7d2c"} {
 		for _, appendOnly := range []string{"yes", "no"} {
 			dir := copyStore(t, name)
@@ -64,6 +66,13 @@ func TestOldStoresOpen(t *testing.T) {
 					t.Errorf("%s: the node was %s, and is %s", name, id, got)
 				}
 				c.do(t, ":7", "FCALL", "seven", "0")
+				if name == "b9717208" { // what digests leave out
+					c.do(t, `{"n":1}`, "VGETATTR", "vectors1", "x")
+					c.do(t, ":2", "VDIM", "plain1")
+					c.do(t, "far", "ARGET", "array1", "100000")
+					c.do(t, ":4102444800000", "EVAL", "return redis.call(unpack(ARGV))[1]", "0", "HPEXPIRETIME",
+						"fields1", "FIELDS", "1", "b")
+				}
 				if err := s.Stop(context.Background()); err != nil {
 					t.Fatal(err)
 				}

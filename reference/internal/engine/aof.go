@@ -35,11 +35,12 @@ type FileSwitch struct {
 
 // appendOnly is the state of the append-only file.
 type appendOnly struct {
-	phase     filePhase
-	recording bool   // changes are added to buf
-	buf       []byte // not yet written
-	selected  int    // selected database in the open file; noDatabase: SELECT has to come first
-	stampedAt int64  // last check for a timestamp annotation, in Unix seconds
+	phase              filePhase
+	recording          bool   // changes are added to buf
+	buf                []byte // not yet written
+	nextTurn, thisTurn []byte // commands of propagateAfterSave
+	selected           int    // selected database in the open file; noDatabase: SELECT has to come first
+	stampedAt          int64  // last check for a timestamp annotation, in Unix seconds
 
 	manifest aof.Manifest
 	change   *FileSwitch       // to be made after the data is written; nil: none
@@ -135,6 +136,12 @@ func (e *Engine) record(c *changes, together bool) {
 // and then FilesSwitched if there is a Switch.
 func (e *Engine) AppendStep() *AppendStep {
 	f := &e.file
+	if f.thisTurn != nil || f.nextTurn != nil {
+		if f.recording {
+			f.buf = append(f.buf, f.thisTurn...)
+		}
+		f.thisTurn, f.nextTurn = f.nextTurn, nil
+	}
 	if f.phase == fileOff && len(f.buf) == 0 && !f.unsynced && !f.rewrite.due && f.change == nil &&
 		len(f.readers) == 0 {
 		return nil

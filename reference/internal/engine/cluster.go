@@ -6,6 +6,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -216,7 +217,13 @@ func myID(c *Call, m *cluster.Machine) { c.Reply.BulkString(m.Myself().ID.String
 
 func myShardID(c *Call, m *cluster.Machine) { c.Reply.BulkString(m.Myself().ShardID.String()) }
 
-func clusterInfo(c *Call, m *cluster.Machine) { c.Reply.Verbatim("txt", m.AppendInfo(nil)) }
+func clusterInfo(c *Call, m *cluster.Machine) {
+	text := m.AppendInfo(nil)
+	if c.Differs(release.ClusterMigration) {
+		text = c.appendMigrationInfo(text)
+	}
+	c.Reply.Verbatim("txt", text)
+}
 
 func clusterNodes(c *Call, m *cluster.Machine) {
 	c.Reply.Verbatim("txt", c.nodeLines(m))

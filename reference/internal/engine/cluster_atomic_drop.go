@@ -13,6 +13,12 @@ import (
 // dropKeys is the number of keys deleted per step, well below a millisecond of work.
 const dropKeys = 500
 
+// trims counts the deletions in steps.
+type trims struct {
+	started       int
+	keys, deleted int // of the last one
+}
+
 // GiveUpSlots hides the keys of slots that another node owns now, and deletes them in steps.
 func (e *Engine) GiveUpSlots(slots *slot.Set) {
 	stay := e.keepsMovedKeys(slots)
@@ -39,7 +45,15 @@ func (e *Engine) GiveUpSlots(slots *slot.Set) {
 	e.DB.Hide(slots)
 	e.dropping.Union(slots)
 	e.unpropagated.Union(slots)
+	if !e.drops {
+		e.trims.started++
+		e.trims.keys, e.trims.deleted = 0, 0
+	}
+	e.trims.keys += keys
 	e.drops, e.gaveUpAt = true, e.Now.Mono
+	if e.file.recording { // otherwise a restart would bring the keys back, to a node that knows it has lost them
+		e.propagateDropped()
+	}
 }
 
 // propagateDropped propagates the deletion of all keys in these slots.
@@ -81,6 +95,7 @@ func (e *Engine) dropSome() {
 		names := e.DB.AppendKeysInSlot(nil, s, left)
 		e.DB.DeleteAll(s, names, e.touch)
 		left -= len(names)
+		e.trims.deleted += len(names)
 		if e.DB.LenSlot(s) == 0 {
 			var done slot.Set
 			done.Add(s)

@@ -98,31 +98,38 @@ func (e *Engine) takeOver(m *slotMove) {
 	e.endMove(m, m.succeeded(), "")
 }
 
-// stopReceiving shows the keys or deletes them, and propagates that. On a replica, the primary decides.
+// stopReceiving shows the keys or deletes them, and propagates that. Keys in our own slots are never deleted, and our
+// primary's stream and the append-only file have their deletions already.
 func (e *Engine) stopReceiving(m *slotMove) {
-	succeeded := m.State == m.succeeded()
+	succeeded := m.State == migration.Success || m.State == migration.Completed
+	decides := !e.replica && !e.outgoing.relayed && e.loading == nil
 	if succeeded && e.Defects.Has(defect.AtomicCountsTwice) {
 		for s := range m.Slots.All() {
 			e.countedTwice += e.DB.LenSlot(s)
 		}
 	}
-	if !succeeded && !e.replica && !e.Defects.Has(defect.AtomicCancelLeavesKeys) {
-		e.DropSlots(&m.Slots)
+	if !succeeded && decides && !e.Defects.Has(defect.AtomicCancelLeavesKeys) {
+		foreign := m.Slots
+		foreign.Subtract(e.Cluster.Myself().Slots)
+		e.DropSlots(&foreign)
 	}
 	if succeeded || !e.Defects.Has(defect.CancelledStaysHidden) {
 		e.databases[0].keys.Show(&m.Slots)
 	}
 	switch {
-	case e.replica || e.outgoing.relayed:
-		return
-	case m.Side == migration.Puller:
-		e.propagateMoveState(m)
-		return
+	case !decides:
+	case succeeded:
+		// The append-only file must not say so before nodes.conf does: without a result, a restart goes by the slots.
+		e.propagateAfterSave(m.result("SUCCESS"))
+	default:
+		e.Propagate(m.result("FAILED")...)
 	}
-	state := "SUCCESS"
-	if !succeeded {
-		state = "FAILED"
+}
+
+// result returns the command that tells replicas of the end of a migration.
+func (m *slotMove) result(state string) [][]byte {
+	if m.Side == migration.Puller {
+		return m.stateCommand()
 	}
-	e.Propagate([]byte("CLUSTER"), []byte("SYNCSLOTS"), []byte("FINISH"), []byte("STATE"), []byte(state),
-		[]byte("NAME"), []byte(m.Name))
+	return bytes.Fields([]byte("CLUSTER SYNCSLOTS FINISH STATE " + state + " NAME " + m.Name))
 }

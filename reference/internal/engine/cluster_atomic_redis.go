@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"fmt"
 	"strconv"
 
@@ -159,7 +160,7 @@ func (e *Engine) pull(m *slotMove, source *cluster.Peer) {
 	m.Source, m.sent = source.ID.String(), 0
 	e.addMove(m)
 	e.beginReceiving(m)
-	e.propagateMoveState(m)
+	e.Propagate(m.stateCommand()...)
 	sync := []string{"CLUSTER", "SYNCSLOTS", "SYNC", m.Name}
 	for _, r := range m.Ranges {
 		sync = append(sync, strconv.Itoa(int(r.From)), strconv.Itoa(int(r.To)))
@@ -281,6 +282,25 @@ func (c *Call) pullStatus() {
 			w.Int(field.value)
 		}
 	}
+}
+
+// appendMigrationInfo appends the fields of CLUSTER INFO about atomic migrations. One that will be retried is active.
+func (e *Engine) appendMigrationInfo(dst []byte) []byte {
+	for _, field := range []struct {
+		name  string
+		value int
+	}{
+		{"active_tasks", flag(e.pulling() != nil) + flag(e.moves.again != nil)},
+		{"active_trim_running", flag(e.drops)},
+		{"active_trim_current_job_keys", e.trims.keys},
+		{"active_trim_current_job_trimmed", e.trims.deleted},
+		{"stats_active_trim_started", e.trims.started},
+		{"stats_active_trim_completed", e.trims.started - flag(e.drops)},
+		{"stats_active_trim_cancelled", 0},
+	} {
+		dst = fmt.Appendf(dst, "cluster_slot_migration_%s:%d\r\n", field.name, field.value)
+	}
+	return dst
 }
 
 func (c *Call) cancelPulls() {
@@ -410,10 +430,10 @@ func (e *Engine) sendLibraries(to *Session) {
 	}
 }
 
-// propagateMoveState propagates the state of a migration of Redis to our replicas.
-func (e *Engine) propagateMoveState(m *slotMove) {
+// stateCommand returns the command that tells our replicas the state of a migration of Redis.
+func (m *slotMove) stateCommand() [][]byte {
 	note := rdb.SlotImport{Name: m.Name, Source: m.Source, Target: m.Target, State: string(m.State), Ranges: m.Ranges}
-	e.Propagate([]byte("CLUSTER"), []byte("SYNCSLOTS"), []byte("CONF"), []byte("ASM-TASK"), []byte(note.Text()))
+	return append(bytes.Fields([]byte("CLUSTER SYNCSLOTS CONF ASM-TASK")), []byte(note.Text()))
 }
 
 // isInternal reports whether a client authenticates as a Redis node, with the secret of one. Such a client may only

@@ -132,3 +132,30 @@ func TestNodeSecretFetchesSlotsAlone(t *testing.T) {
 		}
 	}
 }
+
+// TestMigrationInClusterInfo: scripts for Redis 8.4 wait until there is no active task.
+func TestMigrationInClusterInfo(t *testing.T) {
+	b := view{conf: map[string]string{"compatibility": "redis-8.8"}}.bench(t)
+	s := b.client()
+	for _, tag := range []string{tags.leaving, tags.arriving} {
+		b.do(s, "CLUSTER", "SETSLOT", strconv.Itoa(int(slot.OfString(tag))), "STABLE")
+	}
+	for _, c := range [][2]string{{"STATUS ALL", "0"}, {"IMPORT 16000 16001", "1"}, {"CANCEL ALL", "0"}} {
+		b.do(s, strings.Fields("CLUSTER MIGRATION "+c[0])...)
+		if info := b.do(s, "CLUSTER", "INFO"); !strings.Contains(info, "cluster_slot_migration_active_tasks:"+c[1]) {
+			t.Errorf("after %s, want %s active tasks:\n%s", c[0], c[1], info)
+		}
+	}
+}
+
+// TestPromotedKeepsImportedKeys: our primary has taken the slots over, and failed before it could tell us so.
+func TestPromotedKeepsImportedKeys(t *testing.T) {
+	b := newBench(t, testSetup{})
+	b.BecomeReplica()
+	b.WatchMove(nodeC + ":" + nodeB + ":" + nodeA + ":import:accumulate-buffer:0-16383")
+	b.Apply(words("SET", "key", "value"))
+	b.BecomePrimary()
+	if got := b.do(b.client(), "DBSIZE"); got != ":1\r\n" {
+		t.Errorf("DBSIZE is %q", got)
+	}
+}

@@ -10,8 +10,8 @@ import (
 
 // Migrations to our primary, or to us before a restart. The keys stay hidden until we learn the result.
 
-// describeImports writes the slots that are being imported to a snapshot.
-func (e *Engine) describeImports(w *rdb.Writer) {
+// describeImports writes the slots that are being imported to a snapshot or a base file.
+func (e *Engine) describeImports(w interface{ SlotImport(rdb.SlotImport) }) {
 	for _, m := range e.activeMoves() {
 		if !m.Side.Gives() {
 			w.SlotImport(rdb.SlotImport{Name: m.Name, Source: m.Source, Target: m.Target, Ranges: m.Ranges})
@@ -48,7 +48,10 @@ func (e *Engine) expectSlots(m *slotMove) {
 
 // EndWatching is called after the data set was loaded. A primary deletes the keys of slots that it does not own,
 // because it gets no report of the result.
-func (e *Engine) EndWatching() {
+func (e *Engine) EndWatching() { e.endWatched("Process restarted") }
+
+// endWatched ends the migrations whose result nobody will report. The slot table says whether they have succeeded.
+func (e *Engine) endWatched(trouble string) {
 	for _, m := range e.activeMoves() {
 		if e.replica || m.Side != migration.Watcher {
 			continue
@@ -56,7 +59,7 @@ func (e *Engine) EndWatching() {
 		if e.Cluster.OwnerOf(&m.Slots) == e.Cluster.Myself() {
 			e.endMove(m, migration.Success, "")
 		} else {
-			e.failMove(m, "Process restarted")
+			e.failMove(m, trouble)
 		}
 	}
 }

@@ -115,6 +115,13 @@ func (e *Engine) costsGone(slots *slot.Set) {
 func (e *Engine) runCounted(c *Call, r *Request) Status {
 	replied, relayed := len(c.Reply.Buf), e.outgoing.sent
 	status := e.run(c)
+	if c.Session.Primary { // its requests are not routed, and get no reply
+		var keys keyWalk
+		keys.begin(c)
+		if key, ok := keys.next(); ok {
+			c.first, c.firstSlot, replied = key, e.SlotOf(key), len(c.Reply.Buf)
+		}
+	}
 	if c.first == nil || c.anySlot || e.slotCosts == nil { // CONFIG SET may have disabled the metrics
 		return status
 	}

@@ -157,3 +157,12 @@ func TestSlotCosts(t *testing.T) {
 	b.want(b.client(), "-"+errSlotMemory+"\r\n", "CONFIG", "SET", "cluster-slot-stats-enabled", "yes")
 	b.want(b.client(), "+OK\r\n", "CONFIG", "SET", "cluster-slot-stats-enabled", "cpu net")
 }
+
+// TestSlotCostsOfReplica: the requests of our primary count, and have no replies.
+func TestSlotCostsOfReplica(t *testing.T) {
+	b := view{replica: true, conf: map[string]string{"cluster-slot-stats-enabled": "yes"}}.bench(t)
+	b.Apply(words("SET", tags.ours, "value"))
+	if got := b.slotCosts[slot.OfString(tags.ours)]; got.bytesIn != 31 || got.bytesOut != 0 {
+		t.Errorf("the costs are %+v, want 31 bytes in and none out", got)
+	}
+}

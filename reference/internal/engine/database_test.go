@@ -131,3 +131,33 @@ func TestClusterDatabases(t *testing.T) {
 		t.Errorf("%d keys are left of a slot that was given up", b.Keys())
 	}
 }
+
+// TestDatabasesOfOpenSlot: a key must not come to exist on both nodes of a migration. The replies are Valkey 9.1's,
+// which overlooks DB after REPLACE.
+func TestDatabasesOfOpenSlot(t *testing.T) {
+	b := view{conf: map[string]string{"cluster-databases": "4"}}.bench(t)
+	key, arriving := "{"+tags.leaving+"}k", "{"+tags.arriving+"}k"
+	b.put(key, "v", 0)
+	b.put(key+"2", "v", 0)
+	b.put(arriving, "v", 0)
+	for _, c := range []struct{ requests, want string }{
+		{"MOVE " + key + " 1", "-TRYAGAIN"},
+		{"ASKING; MOVE " + arriving + " 1", "-TRYAGAIN"},
+		{"COPY " + key + " " + key + " DB 1", "-TRYAGAIN"},
+		{"COPY " + key + " " + key + "2 REPLACE DB 1", "-TRYAGAIN"},
+		{"COPY " + key + " " + key + "2 REPLACE DB 0", ":1"},
+		{"MULTI; SELECT 1; SET " + key + " v", "+QUEUED"},
+		{"MULTI; SELECT 1; SET " + key + " v; EXEC", "-ASK"},
+		{"MULTI; GET " + key + "; SELECT 1; GET " + key + "; EXEC", "-TRYAGAIN"},
+		{"SELECT 1; MULTI; SELECT 0; GET " + key + "; EXEC", "*2"},
+		{"EVAL return(redis.call('move',KEYS[1],1)) 1 " + key, "-ERR Script attempted"},
+	} {
+		s, got := b.client(), ""
+		for request := range strings.SplitSeq(c.requests, ";") {
+			got = b.do(s, strings.Fields(request)...)
+		}
+		if !strings.HasPrefix(got, c.want) || b.Keys() != 3 {
+			t.Errorf("%s gives %q and leaves %d keys, want %s and 3", c.requests, got, b.Keys(), c.want)
+		}
+	}
+}

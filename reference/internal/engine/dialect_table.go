@@ -11,6 +11,7 @@ var laterCommands = []struct {
 	since release.Feature
 	names []string
 }{
+	{release.ClusterMigration, []string{"cluster|migration"}},
 	{release.FieldExpiry, []string{"hexpire", "hexpireat", "hexpiretime", "hpersist", "hpexpire",
 		"hpexpireat", "hpexpiretime", "hpttl", "httl"}},
 	{release.Redis80, []string{"vadd", "vcard", "vdim", "vemb", "vgetattr", "vinfo", "vismember", "vlinks",
@@ -19,7 +20,7 @@ var laterCommands = []struct {
 	{release.Redis80 | release.Valkey91, []string{"hgetdel"}},
 	{release.Redis82, []string{"xackdel", "xdelex"}},
 	{release.Redis82 | release.Valkey80, []string{"cluster|slot-stats"}},
-	{release.Redis84, []string{"cluster|migration", "delex", "digest", "trimslots", "vrange"}},
+	{release.Redis84, []string{"delex", "digest", "trimslots", "vrange"}},
 	{release.Redis84 | release.Valkey90, []string{"cluster|syncslots"}},
 	{release.Redis84 | release.Valkey91, []string{"msetex"}},
 	{release.Redis86, []string{"hotkeys", "hotkeys|get", "hotkeys|help", "hotkeys|reset", "hotkeys|start",

@@ -283,7 +283,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 		return Done
 	}
 	var status Status
-	if e.slotCosts == nil || s.Primary {
+	if e.slotCosts == nil || s.Primary && (!e.replica || e.loading != nil) {
 		status = e.run(c)
 	} else {
 		status = e.runCounted(c, r)

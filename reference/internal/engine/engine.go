@@ -74,6 +74,7 @@ type Engine struct {
 	drops         bool         // dropping is not empty
 	unpropagated  slot.Set     // those whose deletion was not propagated yet
 	gaveUpAt      clock.Millis // time of the last change of dropping (mono)
+	trims         trims
 	replicas      []*Session
 	blocked       []*Session
 	parked        []*Session
@@ -422,7 +423,7 @@ func (e *Engine) BecomePrimary() {
 	e.replica = false
 	e.outgoing.selected = noDatabase // our replicas have the selected database of the old primary's stream
 	if !e.Defects.Has(defect.InheritedImportStays) {
-		e.failMoves("A failover occurred during slot import")
+		e.endWatched("A failover occurred during slot import")
 	}
 	if e.Defects.Has(defect.PromotionUnblocks) {
 		e.unblockAll()

@@ -3,6 +3,7 @@ package engine
 import (
 	"io/fs"
 	"os"
+	runtimedebug "runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -71,17 +72,21 @@ func tryExtremes(t *testing.T, text string) {
 	}
 }
 
-// survive runs a request of a new client.
-func survive(t *testing.T, b *bench, args [][]byte) {
+// survive runs requests of a new client, until it has to wait.
+func survive(t *testing.T, b *bench, requests ...[][]byte) {
 	defer func() {
 		if problem := recover(); problem != nil {
-			t.Fatalf("%.200q: %v", args, problem)
+			t.Fatalf("%.200q: %v\n%s", requests, problem, runtimedebug.Stack())
 		}
 	}()
 	s := b.client()
 	defer b.Close(s)
-	b.Execute(s, args)
-	if err := wellFormed(s.Reply.Buf); err != nil {
-		t.Errorf("%.200q is answered with %.200q: %v", args, s.Reply.Buf, err)
+	for _, args := range requests {
+		if b.Execute(s, args) != Done {
+			break
+		}
+	}
+	if err := wellFormed(s.Reply.Buf); err != nil && s.Replica == nil { // a snapshot is no reply
+		t.Errorf("%.200q is answered with %.200q: %v", requests, s.Reply.Buf, err)
 	}
 }

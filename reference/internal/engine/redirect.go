@@ -6,6 +6,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
+	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -79,6 +80,10 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 
 	// otherwise the existence of keys does not matter
 	counts := !f.channels && !f.migrates && (f.migrating || f.importing && !c.Cmd.Keys.isOne())
+	if (f.migrating || f.importing) && e.databaseCount() > 1 {
+		e.lookAtDatabases(c, f, counts)
+		counts = false
+	}
 	for key := first; ok; key, ok = keys.next() {
 		if !bytes.Equal(key, first) {
 			if e.SlotOf(key) != at {
@@ -92,6 +97,42 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 			f.present, f.missing = f.present || there, f.missing || !there
 		}
 	}
+}
+
+// lookAtDatabases determines whether the keys of an open slot are on this node, if there are several databases. A
+// transaction may select others, so its keys only count at EXEC.
+func (e *Engine) lookAtDatabases(c *Call, f *facts, counts bool) {
+	requests := []request{{c.Cmd, c.Args}}
+	if f.queued != nil {
+		requests = f.queued.requests
+	} else if c.Session.queue != nil && !c.InScript && !c.flags.Has(NotQueued) {
+		counts = false
+	}
+	defer e.Select(e.selected)
+	for _, r := range requests {
+		if r.cmd.Name == "select" {
+			if number, ok := resp.ParseInt(r.args[1]); ok && e.hasDatabase(number) {
+				e.Select(int(number))
+			}
+		}
+		f.otherDatabase = f.otherDatabase || e.leavesDatabase(r)
+		var keys keyWalk
+		keys.enter(r.cmd, r.args)
+		for key, ok := keys.next(); ok && counts; key, ok = keys.next() {
+			there := e.exists(c.firstSlot, key)
+			f.present, f.missing = f.present || there, f.missing || !there
+		}
+	}
+}
+
+// leavesDatabase reports whether a request is MOVE, or COPY to another database.
+func (e *Engine) leavesDatabase(r request) bool {
+	for i := 3; r.cmd.Name == "copy" && i+1 < len(r.args); i++ {
+		if number, ok := resp.ParseInt(r.args[i+1]); Is(r.args[i], "DB") && (!ok || number != int64(e.selected)) {
+			return true
+		}
+	}
+	return r.cmd.Name == "move"
 }
 
 // lookAtState determines the state of the cluster and the flags of the client.

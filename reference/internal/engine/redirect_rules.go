@@ -24,6 +24,7 @@ type facts struct {
 
 	migrating, importing      bool // state of the slot
 	several, present, missing bool // there are several different keys; some exist here; some do not
+	otherDatabase             bool // it moves or copies a key to another database
 
 	channels, migrates, writes bool   // it has shard channels; it is MIGRATE; it writes
 	queued                     *queue // the transaction of an EXEC
@@ -43,6 +44,8 @@ func (f *facts) decide() verdict {
 		return slotUnserved
 	case f.crossed: // 3
 		return crossSlot
+	case (f.migrating || f.importing) && f.otherDatabase: // 3a
+		return tryAgain
 	case f.down && !f.readsWhenDown: // 4
 		return clusterDown
 	case f.down && f.writes: // 5

@@ -68,6 +68,15 @@ func (e *Engine) Propagate(args ...[]byte) {
 	}
 }
 
+// propagateAfterSave is Propagate for a command that the append-only file gets in the next turn, after the nodes.conf
+// of this one.
+func (e *Engine) propagateAfterSave(args [][]byte) {
+	e.file.nextTurn = resp.AppendCommand(e.file.nextTurn, args...)
+	e.outgoing.excluded.fromFile = true
+	e.Propagate(args...)
+	e.outgoing.excluded.fromFile = false
+}
+
 // tellReplicas sends a command that changes nothing, such as PING or REPLCONF GETACK.
 func (e *Engine) tellReplicas(args ...[]byte) {
 	if e.follows() {

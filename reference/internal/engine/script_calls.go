@@ -70,6 +70,9 @@ func (c *Call) runProgram(flags script.Flags, n int, in *script.Interpreter, nam
 
 // leaveScript restores the client's database, because SELECT in a script affects only the script.
 func (c *Call) leaveScript(run *scriptRun) {
+	if run.unfinished != nil { // the interpreter has survived that, but the data may be damaged
+		panic("command: " + run.unfinished.Name + " has panicked in a script: " + run.lastWarning)
+	}
 	c.Session.database = run.database
 	c.Select(run.database)
 }
@@ -88,6 +91,9 @@ type scriptRun struct {
 	allowOOM bool // writes are allowed above maxmemory
 	reply    resp.Writer
 	keeps    excludedTargets
+
+	unfinished  *Command // the command that is running, or has panicked
+	lastWarning string   // after a panic, its stack
 }
 
 // Direct is redis.set_repl.
@@ -121,7 +127,9 @@ func (r *scriptRun) Call(args [][]byte, proto int, _ bool) []byte {
 	if e.outgoing.commands > 0 && e.Defects.Has(defect.ScriptTellsFirst) {
 		e.outgoing.excluded.fromReplicas = true
 	}
+	r.unfinished = cmd
 	e.run(inner)
+	r.unfinished = nil
 	e.outgoing.excluded = excludedTargets{}
 	r.c.anySlot = r.anySlot
 	if len(r.reply.Buf) == 0 { // the command has replied to the client itself
@@ -236,11 +244,17 @@ func (r *scriptRun) routingError(inner *Call) string {
 // Allowed reports whether a command exists, and whether the user may run it with these arguments.
 func (r *scriptRun) Allowed(args [][]byte) (allowed, known bool) {
 	cmd, _ := r.c.names.lookup(args)
-	if cmd == nil {
-		return false, false
+	if cmd == nil || !r.Takes(args) {
+		return false, cmd != nil
 	}
 	s := r.c.Session
 	return !s.guarded || s.user.Check(r.c.aclRequest(s.user, s.database, cmd, args)).Reason == acl.Allowed, true
+}
+
+// Takes reports whether a command that exists takes this number of arguments. Older releases do not check.
+func (r *scriptRun) Takes(args [][]byte) bool {
+	cmd, _ := r.c.names.lookup(args)
+	return cmd.takes(len(args)) || !r.c.Differs(release.ACLCheckCmdArity)
 }
 
 // Log writes a line of the script to the log.
@@ -248,6 +262,7 @@ func (r *scriptRun) Log(level int, line string) {
 	const warning = 3
 	if level == warning {
 		r.c.Host.Warn(line)
+		r.lastWarning = line
 	} else if level > 1 || r.c.Config.String("loglevel") == "debug" ||
 		level == 1 && r.c.Config.String("loglevel") == "verbose" {
 		r.c.Host.Notice(line)

@@ -136,6 +136,7 @@ func (e *Engine) beginFile(base aof.File) saveWriter {
 			stamp = int64(e.Now.Wall) / 1000
 		}
 		w := aof.NewBaseWriter(stamp)
+		e.describeImports(w)
 		for _, source := range e.libraries.sources() {
 			w.Library(source)
 		}

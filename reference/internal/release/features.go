@@ -2,6 +2,7 @@ package release
 
 // The features that commands ask for. docs/versions.md describes those that scenarios see.
 const (
+	ACLCheckCmdArity         = Redis88            // redis.acl_check_cmd checks the number of arguments
 	ACLDatabases             = Valkey91           // rules that limit a user to some databases
 	ACLFileComments          = Redis88            // lines that begin with #
 	ACLLoadKeepsSessions     = Redis74 | Valkey80 // if their user still exists
@@ -17,6 +18,7 @@ const (
 	ClientListIOThread       = Redis80            // the field io-thread
 	ClientListTraffic        = Redis82 | Valkey80 // the fields that count bytes and commands
 	ClusterDatabases         = Valkey90           // several databases in cluster mode
+	ClusterMigration         = Redis84            // CLUSTER MIGRATION, the atomic slot migration of Redis
 	CommandInScriptErrors    = Redis74 | Valkey80 // about keys of other slots
 	CompactListsAndSets      = Redis72 | Valkey72 // in OBJECT ENCODING
 	CopyChecksIndex          = Redis72 | Valkey72 // of the database, in a cluster

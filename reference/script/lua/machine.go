@@ -159,7 +159,7 @@ func (m *Machine) Run(f *Function, limit Limit, args ...Value) (Value, Result) {
 	m.steps, m.rest, m.hold, m.held, m.depth, m.now = limit.Steps, limit.Rest, limit.Hold, 0, 0, t
 	m.memory.begin(limit.Memory)
 	t.frames = t.frames[:1]
-	t.state = running
+	t.state, t.inHost = running, false
 	t.stack[0] = f.Value()
 	copy(t.stack[1:], args)
 	t.top = 1 + len(args)
@@ -413,7 +413,7 @@ func (t *thread) recoverAt(number int, err *Error) bool {
 	f := t.frames[number]
 	value := err.Value
 	if f.kind == handleFrame {
-		t.top = t.highest()
+		t.top = max(t.highest(), f.result+2) // no function is active if the first argument could not be called
 		value = t.handle(t.stack[f.result], value)
 	} else {
 		value = plainError(value)

@@ -216,7 +216,7 @@ func dropFields(c *engine.Call, key []byte, hash *keyspace.Hash, fields [][]byte
 	c.Modified(key, hash)
 }
 
-// returnFields replies with the values of fields, and returns those that exist, without duplicates.
+// returnFields replies with the values of fields, and returns those that exist.
 func returnFields(c *engine.Call, hash *keyspace.Hash, fields [][]byte) (there [][]byte) {
 	c.Reply.Array(len(fields))
 	for _, field := range fields {
@@ -241,13 +241,15 @@ func hgetex(c *engine.Call) {
 	if !o.parse(c, false) {
 		return
 	}
+	if !o.persist && o.unit != engine.NoExpiry && c.AlreadyExpired(o.at) {
+		takeFields(c, key, hash, o.words)
+		return
+	}
 	fields := returnFields(c, hash, o.words)
 	switch {
 	case len(fields) == 0:
 	case o.persist:
 		persistFields(c, key, hash, fields)
-	case o.unit != engine.NoExpiry && c.AlreadyExpired(o.at):
-		dropFields(c, key, hash, fields)
 	case o.unit != engine.NoExpiry:
 		for _, field := range fields {
 			hash.SetExpiry(field, max(o.at, 1))
@@ -283,10 +285,13 @@ func hgetdel(c *engine.Call) {
 	if !ok {
 		return
 	}
-	fields, ok := onlyFields(c)
-	if !ok {
-		return
+	if fields, ok := onlyFields(c); ok {
+		takeFields(c, key, hash, fields)
 	}
+}
+
+// takeFields replies with the values of fields and deletes them.
+func takeFields(c *engine.Call, key []byte, hash *keyspace.Hash, fields [][]byte) {
 	c.Reply.Array(len(fields))
 	var gone [][]byte
 	for _, field := range fields { // the second occurrence of a field is null

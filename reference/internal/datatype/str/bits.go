@@ -174,53 +174,61 @@ func unitArg(c *engine.Call, i int) (inBits, ok bool) {
 	return false, false
 }
 
-func bitcount(c *engine.Call) {
-	s, found, ok := readString(c, c.Args[1])
-	if !ok {
-		return
-	}
-	if !found && !c.Differs(release.BitCountChecksFirst) {
-		c.Reply.Int(0)
-		return
-	}
-	r := whole(s)
-	switch len(c.Args) {
-	case 2:
-	case 3:
-		if !c.Differs(release.BitCountWithoutEnd) {
-			c.Error(engine.ErrSyntax)
-			return
-		}
-		start, ok := c.IntArg(2)
-		if !ok {
-			return
-		}
-		r = ranged(s, start, -1, false)
-	case 4, 5:
-		start, ok := c.IntArg(2)
-		if !ok {
-			return
-		}
-		end, ok := c.IntArg(3)
-		if !ok {
-			return
-		}
-		if start < 0 && end < 0 && start > end {
-			c.Reply.Int(0)
-			return
-		}
-		inBits := false
-		if len(c.Args) == 5 {
-			if inBits, ok = unitArg(c, 4); !ok {
-				return
-			}
-		}
-		r = ranged(s, start, end, inBits)
-	default:
+// bitArgs are the arguments [start [end [BYTE|BIT]]].
+type bitArgs struct {
+	start, end       int64
+	inBits, endGiven bool
+}
+
+// parseBitArgs parses them from an index on. unitFirst says which of two wrong arguments is reported.
+func parseBitArgs(c *engine.Call, from int, unitFirst bool) (a bitArgs, ok bool) {
+	given := len(c.Args) - from
+	if a.end, a.endGiven, ok = -1, given > 1, given <= 3; !ok {
 		c.Error(engine.ErrSyntax)
-		return
 	}
-	c.Reply.Int(countBits(s, r))
+	if ok && given > 0 {
+		a.start, ok = c.IntArg(from)
+	}
+	if ok && given == 3 && unitFirst {
+		a.inBits, ok = unitArg(c, from+2)
+	}
+	if ok && given > 1 {
+		a.end, ok = c.IntArg(from + 1)
+	}
+	if ok && given == 3 && !unitFirst {
+		a.inBits, ok = unitArg(c, from+2)
+	}
+	return a, ok
+}
+
+// readBits reads the string of BITCOUNT or BITPOS, and parses the arguments. Older releases look at the key first, and
+// ignore the arguments if it is missing.
+func readBits(c *engine.Call, parse func() bool) (s []byte, found, ok bool) {
+	first := c.Differs(release.BitCountChecksFirst)
+	if first && !parse() {
+		return nil, false, false
+	}
+	s, found, ok = readString(c, c.Args[1])
+	return s, found, ok && (first || !found || parse())
+}
+
+func bitcount(c *engine.Call) {
+	var a bitArgs
+	s, _, ok := readBits(c, func() (ok bool) {
+		if len(c.Args) == 3 && !c.Differs(release.BitCountWithoutEnd) {
+			c.Error(engine.ErrSyntax)
+			return false
+		}
+		a, ok = parseBitArgs(c, 2, c.Differs(release.BitCountWithoutEnd))
+		return ok
+	})
+	switch {
+	case !ok:
+	case len(s) == 0, a.start < 0 && a.end < 0 && a.start > a.end:
+		c.Reply.Int(0)
+	default:
+		c.Reply.Int(countBits(s, ranged(s, a.start, a.end, a.inBits)))
+	}
 }
 
 // countBits counts the set bits of a range.
@@ -246,40 +254,18 @@ func bitpos(c *engine.Call) {
 		c.Error("ERR The bit argument must be 1 or 0.")
 		return
 	}
-	s, found, ok := readString(c, c.Args[1])
-	if !ok {
-		return
-	}
-	if !found {
+	var a bitArgs
+	s, found, ok := readBits(c, func() (ok bool) {
+		a, ok = parseBitArgs(c, 3, true)
+		return ok
+	})
+	switch {
+	case !ok:
+	case !found:
 		c.Reply.Int(-bit)
-		return
-	}
-	r, endGiven := whole(s), false
-	switch len(c.Args) {
-	case 3:
-	case 4, 5, 6:
-		start, ok := c.IntArg(3)
-		if !ok {
-			return
-		}
-		inBits, end := false, int64(-1)
-		if len(c.Args) == 6 {
-			if inBits, ok = unitArg(c, 5); !ok {
-				return
-			}
-		}
-		if len(c.Args) >= 5 {
-			if end, ok = c.IntArg(4); !ok {
-				return
-			}
-			endGiven = true
-		}
-		r = ranged(s, start, end, inBits)
 	default:
-		c.Error(engine.ErrSyntax)
-		return
+		c.Reply.Int(findBit(s, ranged(s, a.start, a.end, a.inBits), bit, a.endGiven))
 	}
-	c.Reply.Int(findBit(s, r, bit, endGiven))
 }
 
 // findBit returns the position of the first matching bit of a range. Unless an end was given, there are zeros after the

@@ -237,15 +237,15 @@ func trim(c *engine.Call, key []byte, s *keyspace.Stream, t *trimArgs) (removed 
 	case keepReferences:
 		return s.Trim(t.StreamTrim)
 	case dropReferences:
-		from := s.First()
+		oldest := t.toTrim(s, func(keyspace.StreamID) bool { return true })
 		removed = s.Trim(t.StreamTrim)
 		for _, g := range s.Groups() {
-			for p := g.Pending(from); p != nil && (s.Len() == 0 || p.ID.Before(s.First())); p = g.Pending(p.ID) {
-				d.acknowledge(g, p.ID)
+			for _, id := range oldest[:removed] { // entries that were deleted before stay pending
+				d.acknowledge(g, id)
 			}
 		}
 	case needNone:
-		for _, id := range t.toTrim(s) {
+		for _, id := range t.toTrim(s, func(id keyspace.StreamID) bool { return !isNeeded(s, id) }) {
 			d.delete(id)
 		}
 		removed = len(d.gone)
@@ -254,14 +254,14 @@ func trim(c *engine.Call, key []byte, s *keyspace.Stream, t *trimArgs) (removed 
 	return removed
 }
 
-// toTrim returns the oldest entries that can be trimmed.
-func (t *trimArgs) toTrim(s *keyspace.Stream) (ids []keyspace.StreamID) {
+// toTrim returns the oldest entries that may be trimmed.
+func (t *trimArgs) toTrim(s *keyspace.Stream, may func(keyspace.StreamID) bool) (ids []keyspace.StreamID) {
 	excess := s.Len() - t.Length
 	for id := range s.Range(keyspace.StreamID{}, keyspace.StreamIDMax, false) {
 		if t.ByID && !id.Before(t.MinID) || !t.ByID && len(ids) >= excess {
 			break
 		}
-		if !isNeeded(s, id) {
+		if may(id) {
 			ids = append(ids, id)
 		}
 	}

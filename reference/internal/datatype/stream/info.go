@@ -187,7 +187,7 @@ func fullOptions(c *engine.Call) (full bool, limit int, ok bool) {
 // consumersOf returns the consumers of a group, without the nameless one for entries released by XNACK.
 func consumersOf(c *engine.Call, g *keyspace.StreamGroup) []*keyspace.Consumer {
 	all := g.Consumers()
-	if len(all) > 0 && len(all[0].Name) == 0 && (all[0].IsNobody() || c.Differs(release.XNack)) {
+	if len(all) > 0 && all[0].IsNobody() {
 		return all[1:]
 	}
 	return all
