@@ -20,19 +20,19 @@ const (
 	RandomKeyShowsExpired
 	ScanShowsExpired
 	EvictedStay
-	GetexToldRelative
+	GetexReplicatedRelative
 	ReplicaEvicts
 	EvictsInHandover
-	CopiesLiveOn
+	FullSyncDropsExpiry
 	StoresStayHere
-	SpopToldRaw
-	AutoIDsToldRaw
-	GetdelStaysHere
-	ScriptTellsFirst
-	FailedScriptUntold
-	ExecToldInPieces
-	PastExpiryUntold
-	MPopStaysHere
+	SpopReplicatedVerbatim
+	XAddReplicatedVerbatim
+	GetdelNotReplicated
+	ScriptReplicatesFirstWrite
+	FailedScriptNotReplicated
+	ExecReplicatedWithoutMulti
+	PastExpiryNotReplicated
+	MPopNotReplicated
 	ReplacedKeepTTL
 	IncrDropsTTL
 	RenameDropsTTL
@@ -43,22 +43,22 @@ const (
 	ScanTypeIgnored
 	KeysInPatternSlot
 	MSetKeepsFirst
-	KeepTTLUntold
+	KeepTTLNotReplicated
 	VolatileEvictsAll
 	ScanCountsKeys
-	EvictedUntold
+	EvictionNotSignalled
 	FloatsDropTTL
-	NoAckReadersStayHere
-	DeliveredIDUntold
-	AutoclaimsStayHere
-	GetexPersistUntold
+	NoAckConsumerNotReplicated
+	DeliveredIDNotReplicated
+	AutoclaimNotReplicated
+	GetexPersistNotReplicated
 	TTLShowsExpired
 	ScanEndsAtEmptied
 	DumpShowsExpired
 	ObjectShowsExpired
 	ReplicaExpires
 	LongScriptsInPart
-	DeliveryTimeUntold
+	DeliveryTimeNotReplicated
 	FieldFloatsLast
 	EmptySortStays
 	LongestTTLGoes
@@ -91,7 +91,7 @@ const (
 	SubcommandsAnywhere
 	BulkRedirects
 	EmptyKeyAnywhere
-	FirstKeyTold
+	GetKeysReturnsFirst
 	RESP3InName
 	ReplicaFlushes
 	StoreDistAnywhere
@@ -105,7 +105,7 @@ const (
 	DownBeforeCrossSlot
 	RedirectsUnsilenced
 	ScriptsAreWrites
-	MigrateKeysUntold
+	GetKeysOmitsMigrateKeys
 	ScriptsWriteOnReplica
 	OrphansRedirect
 	ReplicasDownRefuse
@@ -138,7 +138,7 @@ const (
 	WatchOutlivesExec
 	KeywordKeysAnywhere
 	SortReadsAnywhere
-	FunctionsStayHere
+	FunctionLoadNotReplicated
 	WatchesFirst
 	ExecIgnoresOpen
 	ExecWritesOnReplica
@@ -151,8 +151,8 @@ const (
 	FlushUnwatched
 	FunctionsNotCopied
 	DeclaredSlotForAll
-	FunctionsGoHere
-	ReplicaWakesNobody
+	FunctionDeleteNotReplicated
+	ReplicaDoesNotUnblock
 	PersistUnwatched
 	UnwatchIgnored
 	OwnWritesUnwatched
@@ -164,7 +164,7 @@ const (
 	BrokenExecGoesOn
 	SameValueUnwatched
 	WatchInMulti
-	MultiBeginsAnew
+	NestedMultiClearsQueue
 	DigestsAsWritten
 	TimeGoesOnInScripts
 	ScriptFlushKeeps
@@ -173,7 +173,7 @@ const (
 	LastKeyFirst
 	OtherTypeEndsWait
 	UnblockErrorIgnored
-	WaitBeginsAnew
+	BlockTimeoutRestarts
 	WatchedInOneSlot
 	ReplicatedUnwatched
 	ScriptsUnwatched
@@ -181,14 +181,14 @@ const (
 	RenamedUnwatched
 	DestroyedGroupWaits
 	WaitsWholeSeconds
-	ScriptsWakeNobody
+	ScriptsDoNotUnblock
 	ReadingScriptsWrite
 	ScriptsWriteWhenFull
 	EmptiedStreamsAnswer
 	DeletedStreamWaits
 	DollarMovesOn
 	BlockedForgetNoAck
-	FunctionsFlushedHere
+	FunctionFlushNotReplicated
 	BlockedForgetCount
 	BlockedForgetEnd
 	ResetKeepsWatch
@@ -204,7 +204,7 @@ const (
 	OwnEntriesWait
 	FlushForgetsFunctions
 	ScriptsGetResp3
-	OneWatcherTold
+	OneWatcherAborted
 	BrpopChecksFirst
 	ScriptsReachAnywhere
 	SortGetsAnywhere
@@ -261,19 +261,19 @@ const (
 	ImportedStays
 	RestoresExpired
 	OnlyListsSentOn
-	WaitersTakeHere
+	BlockedPopsNotReplicated
 	DiscardKeepsAsking
 	CopyTellsReplicas
 	AskKeepsMulti
 	FirstTargetStays
 	ExpiredIsThere
-	RestoredWakesNobody
-	RestoreToldRelative
+	RestoreDoesNotUnblock
+	RestoreReplicatedRelative
 	AllWaitersGo
 	GroupReadersWaitOn
 	GoneClientsTake
 	PauseIgnored
-	MovedOnWakesNobody
+	LMoveDoesNotUnblock
 	SetNodeCloses
 	ImportEndsAtFailover
 	MigratingStaysOpen
@@ -315,7 +315,7 @@ const (
 	OneKeyTriesAgain
 	RefusedLeaveReplicas
 	MigratedStreamCrashes
-	WaitingReadersStayHere
+	BlockedReadsNotReplicated
 
 	// setup
 	SlotsWithoutReplicas
@@ -527,7 +527,7 @@ const (
 	HalfNodesConf
 	TakeoverWithoutEpoch
 	TakeoverAsks
-	WaitLies
+	WaitCountsAllReplicas
 	ReplicasStay
 	MigratesAnyway
 	BarrierIgnored
@@ -611,7 +611,7 @@ const (
 	ReplicaSkipsExpired
 	SyncingCounts
 	OwnWritesSynced
-	ExpiredWhileDownUntold
+	ExpiryAtLoadNotReplicated
 	ReplayExpiresEarly
 	OnlyReplicaNeverFails
 	ReplicaOpensSlots
@@ -667,7 +667,7 @@ const (
 	AllSubscribersGo
 	PublishesTwice
 	SiblingsUntold
-	PatternsHearHere
+	PatternsOnlyLocal
 	ShardSubscribersForgotten
 	ShardMessagesToAll
 	MovedStaysCached
@@ -708,7 +708,7 @@ const (
 	SUnsubscribeEndsAll
 	ShardMessagesAsArrays
 	EmptyMessagesStay
-	OneSubscriberTold
+	OneSubscriberUnsubscribed
 	MultiEndsCaching
 	PatternsGetShardMessages
 	UnlinkedSpublishCrashes
@@ -781,7 +781,7 @@ const (
 
 	// secure
 	OnePortForAll
-	BusTakesAnybody
+	BusAcceptsNoCertificate
 	FirstKeyGuarded
 	ShardChannelsFree
 	ReadersWrite
@@ -828,30 +828,30 @@ var table = [count]Info{
 	RandomKeyShowsExpired: {"randomkey-shows-expired", "distribution", "returns expired keys from RANDOMKEY"},
 	ScanShowsExpired:      {"scan-shows-expired", "distribution", "lists expired keys in SCAN and KEYS"},
 	EvictedStay:           {"evicted-keys-stay-on-replicas", "distribution", "does not replicate evictions"},
-	GetexToldRelative: {"getex-told-relative", "distribution",
+	GetexReplicatedRelative: {"getex-told-relative", "distribution",
 		"replicates the expiry set by GETEX as a relative time, not as an absolute one"},
 	ReplicaEvicts: {"replica-evicts", "distribution", "evicts keys on a replica that its primary still has"},
 	EvictsInHandover: {"evicts-while-handing-over", "distribution",
 		"evicts keys during a manual failover, which the replica that takes over keeps"},
-	CopiesLiveOn: {"copies-live-on", "distribution",
+	FullSyncDropsExpiry: {"copies-live-on", "distribution",
 		"ignores the expiry of keys in the snapshot from its primary"},
 	StoresStayHere: {"stored-results-stay-here", "distribution",
 		"does not replicate the keys that commands such as SINTERSTORE store"},
-	SpopToldRaw: {"spop-told-as-it-came", "distribution",
+	SpopReplicatedVerbatim: {"spop-told-as-it-came", "distribution",
 		"replicates SPOP unchanged, so that replicas remove other members"},
-	AutoIDsToldRaw: {"xadd-told-without-id", "distribution",
+	XAddReplicatedVerbatim: {"xadd-told-without-id", "distribution",
 		"replicates XADD without the generated ID, so that replicas generate other IDs"},
-	GetdelStaysHere: {"getdel-stays-here", "distribution",
+	GetdelNotReplicated: {"getdel-stays-here", "distribution",
 		"does not replicate the deletion of a key by GETDEL"},
-	ScriptTellsFirst: {"script-tells-first-write", "distribution",
+	ScriptReplicatesFirstWrite: {"script-tells-first-write", "distribution",
 		"replicates only the first write of a script"},
-	FailedScriptUntold: {"failed-script-untold", "distribution",
+	FailedScriptNotReplicated: {"failed-script-untold", "distribution",
 		"does not replicate the writes of a script that fails later"},
-	ExecToldInPieces: {"exec-told-in-pieces", "distribution",
+	ExecReplicatedWithoutMulti: {"exec-told-in-pieces", "distribution",
 		"replicates a transaction without MULTI and EXEC, so that replicas show parts of it"},
-	PastExpiryUntold: {"past-expiry-untold", "distribution",
+	PastExpiryNotReplicated: {"past-expiry-untold", "distribution",
 		"does not replicate the deletion of a key by EXPIRE with a time in the past"},
-	MPopStaysHere: {"lmpop-stays-here", "distribution", "does not replicate LMPOP"},
+	MPopNotReplicated: {"lmpop-stays-here", "distribution", "does not replicate LMPOP"},
 	ReplacedKeepTTL: {"replaced-keep-ttl", "distribution",
 		"keeps the TTL of a key whose value GETSET or MSET replaces"},
 	IncrDropsTTL:   {"incr-drops-ttl", "distribution", "removes the TTL of a key at INCR"},
@@ -866,22 +866,22 @@ var table = [count]Info{
 		"searches only the slot of the hash tag in a KEYS pattern, even if the tag has wildcards"},
 	MSetKeepsFirst: {"mset-keeps-first", "distribution",
 		"keeps the first value, not the last, if MSET names a key twice"},
-	KeepTTLUntold: {"keepttl-untold", "distribution",
+	KeepTTLNotReplicated: {"keepttl-untold", "distribution",
 		"replicates SET KEEPTTL without KEEPTTL, so that the key loses its TTL on replicas"},
 	VolatileEvictsAll: {"volatile-evicts-all", "distribution",
 		"evicts keys without a TTL too under the volatile-* policies"},
 	ScanCountsKeys: {"scan-counts-keys", "distribution",
 		"uses a number of keys as the SCAN cursor, and skips keys if others are deleted during the scan"},
-	EvictedUntold: {"evicted-keys-untold", "distribution",
+	EvictionNotSignalled: {"evicted-keys-untold", "distribution",
 		"evicts keys without telling the clients that watch or cache them"},
 	FloatsDropTTL: {"incrbyfloat-drops-ttl-on-replicas", "distribution",
 		"replicates INCRBYFLOAT as SET without KEEPTTL, so that the key loses its TTL on replicas"},
-	NoAckReadersStayHere: {"noack-readers-stay-here", "distribution",
+	NoAckConsumerNotReplicated: {"noack-readers-stay-here", "distribution",
 		"does not replicate the consumer that XREADGROUP NOACK creates"},
-	DeliveredIDUntold: {"delivered-id-untold", "distribution",
+	DeliveredIDNotReplicated: {"delivered-id-untold", "distribution",
 		"replicates the pending entries of a group without its last delivered ID, so that replicas deliver them again"},
-	AutoclaimsStayHere: {"autoclaims-stay-here", "distribution", "does not replicate XAUTOCLAIM"},
-	GetexPersistUntold: {"getex-persist-untold", "distribution", "does not replicate GETEX PERSIST"},
+	AutoclaimNotReplicated:    {"autoclaims-stay-here", "distribution", "does not replicate XAUTOCLAIM"},
+	GetexPersistNotReplicated: {"getex-persist-untold", "distribution", "does not replicate GETEX PERSIST"},
 	TTLShowsExpired: {"ttl-shows-expired", "distribution",
 		"answers 0, not -2, to TTL for an expired key on a replica"},
 	ScanEndsAtEmptied: {"scan-ends-at-emptied-slot", "distribution",
@@ -894,7 +894,7 @@ var table = [count]Info{
 		"deletes expired keys on a replica itself, so that it loses those whose TTL its primary renews"},
 	LongScriptsInPart: {"long-scripts-in-part", "distribution",
 		"replicates only the last writes of a script that runs for long"},
-	DeliveryTimeUntold: {"delivery-time-untold", "distribution",
+	DeliveryTimeNotReplicated: {"delivery-time-untold", "distribution",
 		"does not replicate since when an entry of a stream is pending"},
 	FieldFloatsLast: {"field-floats-last", "distribution",
 		"drops the time to live of a hash field on replicas after HINCRBYFLOAT"},
@@ -933,7 +933,7 @@ var table = [count]Info{
 		"sends MOVED and ASK as RESP3 bulk errors, which clients do not expect"},
 	EmptyKeyAnywhere: {"empty-key-anywhere", "redirection",
 		"serves the empty key although another node owns its slot"},
-	FirstKeyTold:        {"getkeys-first-alone", "redirection", "returns only the first key from COMMAND GETKEYS"},
+	GetKeysReturnsFirst: {"getkeys-first-alone", "redirection", "returns only the first key from COMMAND GETKEYS"},
 	RESP3InName:         {"resp3-in-name-only", "redirection", "accepts HELLO 3 but keeps sending RESP2 types"},
 	ReplicaFlushes:      {"replica-flushes", "redirection", "runs FLUSHALL on a replica"},
 	StoreDistAnywhere:   {"storedist-anywhere", "redirection", "ignores the slot of the STOREDIST key"},
@@ -955,7 +955,7 @@ var table = [count]Info{
 		"sends MOVED and ASK despite CLIENT REPLY OFF"},
 	ScriptsAreWrites: {"scripts-taken-for-writes", "redirection",
 		"treats scripts and functions as writes, even with the no-writes flag, and redirects them on a replica"},
-	MigrateKeysUntold: {"migrate-keys-untold", "redirection",
+	GetKeysOmitsMigrateKeys: {"migrate-keys-untold", "redirection",
 		"returns the empty key, not those after KEYS, from COMMAND GETKEYS for MIGRATE"},
 	ScriptsWriteOnReplica: {"scripts-write-on-replica", "redirection",
 		"lets scripts write on a replica after READONLY"},
@@ -984,8 +984,8 @@ var table = [count]Info{
 		"ignores the slots of commands with keys after a keyword, such as XREAD STREAMS"},
 	SortReadsAnywhere: {"sort-reads-anywhere", "multikey",
 		"accepts SORT BY patterns whose keys can be in other slots"},
-	FunctionsStayHere: {"functions-stay-here", "multikey", "does not replicate FUNCTION LOAD"},
-	WatchesFirst:      {"watches-first-key", "multikey", "watches only the first key of WATCH"},
+	FunctionLoadNotReplicated: {"functions-stay-here", "multikey", "does not replicate FUNCTION LOAD"},
+	WatchesFirst:              {"watches-first-key", "multikey", "watches only the first key of WATCH"},
 	ExecIgnoresOpen: {"exec-ignores-open-slots", "multikey",
 		"runs a transaction on keys that have been migrated as if they were missing, instead of answering ASK"},
 	ExecWritesOnReplica: {"exec-writes-on-replica", "multikey",
@@ -1006,8 +1006,8 @@ var table = [count]Info{
 		"omits functions from the full resync of a replica"},
 	DeclaredSlotForAll: {"scripts-use-declared-slot", "multikey",
 		"looks up every key of a script in the slot of its declared keys"},
-	FunctionsGoHere: {"functions-deleted-here", "multikey", "does not replicate FUNCTION DELETE"},
-	ReplicaWakesNobody: {"replica-wakes-nobody", "multikey",
+	FunctionDeleteNotReplicated: {"functions-deleted-here", "multikey", "does not replicate FUNCTION DELETE"},
+	ReplicaDoesNotUnblock: {"replica-wakes-nobody", "multikey",
 		"does not unblock clients on a replica when its primary writes their key"},
 	PersistUnwatched: {"persisted-keys-unwatched", "multikey",
 		"runs a transaction although PERSIST has changed a watched key"},
@@ -1025,8 +1025,8 @@ var table = [count]Info{
 		"keeps queueing commands after a watched key has aborted EXEC"},
 	SameValueUnwatched: {"same-value-unwatched", "multikey",
 		"runs a transaction although a watched key was set again to the same value"},
-	WatchInMulti:    {"watch-in-multi", "multikey", "accepts WATCH inside a transaction"},
-	MultiBeginsAnew: {"multi-begins-anew", "multikey", "clears the queued commands at a nested MULTI"},
+	WatchInMulti:           {"watch-in-multi", "multikey", "accepts WATCH inside a transaction"},
+	NestedMultiClearsQueue: {"multi-begins-anew", "multikey", "clears the queued commands at a nested MULTI"},
 	DigestsAsWritten: {"digests-as-written", "multikey",
 		"does not find a script by its SHA1 digest in upper case"},
 	TimeGoesOnInScripts: {"time-goes-on-in-scripts", "multikey", "lets keys expire while a script runs"},
@@ -1039,7 +1039,7 @@ var table = [count]Info{
 	OtherTypeEndsWait: {"other-type-ends-wait", "multikey",
 		"answers WRONGTYPE to a client blocked on a list when its key gets a value of another type"},
 	UnblockErrorIgnored: {"unblock-error-ignored", "multikey", "treats CLIENT UNBLOCK ERROR like a timeout"},
-	WaitBeginsAnew: {"wait-begins-anew", "multikey",
+	BlockTimeoutRestarts: {"wait-begins-anew", "multikey",
 		"restarts the timeout of a blocked client whenever its key changes"},
 	WatchedInOneSlot: {"watched-in-one-slot", "multikey",
 		"looks for expired watched keys only in the slot of the transaction"},
@@ -1055,7 +1055,7 @@ var table = [count]Info{
 		"keeps clients blocked in XREADGROUP after XGROUP DESTROY"},
 	WaitsWholeSeconds: {"waits-whole-seconds", "multikey",
 		"truncates the timeout of blocking commands to seconds, so that less than one second means forever"},
-	ScriptsWakeNobody: {"scripts-wake-nobody", "multikey",
+	ScriptsDoNotUnblock: {"scripts-wake-nobody", "multikey",
 		"does not unblock clients when a script writes their key"},
 	ReadingScriptsWrite:  {"eval-ro-writes", "multikey", "lets EVAL_RO scripts write"},
 	ScriptsWriteWhenFull: {"scripts-write-when-full", "multikey", "lets scripts write beyond maxmemory"},
@@ -1067,7 +1067,7 @@ var table = [count]Info{
 		"looks up the $ of XREAD BLOCK again when an entry arrives, and so never returns it"},
 	BlockedForgetNoAck: {"blocked-readers-forget-noack", "multikey",
 		"ignores the NOACK option of XREADGROUP if the client had to wait"},
-	FunctionsFlushedHere: {"functions-flushed-here", "multikey",
+	FunctionFlushNotReplicated: {"functions-flushed-here", "multikey",
 		"does not replicate FUNCTION FLUSH and FUNCTION RESTORE"},
 	BlockedForgetCount: {"blocked-poppers-forget-count", "multikey",
 		"ignores the COUNT option of BLMPOP and BZMPOP if the client had to wait"},
@@ -1177,8 +1177,8 @@ var table = [count]Info{
 	RestoresExpired: {"restores-expired", "migration", "restores keys that have already expired"},
 	OnlyListsSentOn: {"only-lists-sent-on", "migration",
 		"redirects blocked clients after their slot has moved only if they wait for a list"},
-	WaitersTakeHere:    {"waiters-take-here-alone", "migration", "does not replicate what blocked clients pop"},
-	DiscardKeepsAsking: {"discard-keeps-asking", "migration", "keeps the ASKING flag after DISCARD"},
+	BlockedPopsNotReplicated: {"waiters-take-here-alone", "migration", "does not replicate what blocked clients pop"},
+	DiscardKeepsAsking:       {"discard-keeps-asking", "migration", "keeps the ASKING flag after DISCARD"},
 	CopyTellsReplicas: {"copy-deletes-at-replicas", "migration",
 		"deletes the keys of MIGRATE COPY on its replicas"},
 	AskKeepsMulti: {"ask-keeps-transaction", "migration",
@@ -1187,9 +1187,9 @@ var table = [count]Info{
 		"keeps the first target of a migrating slot when SETSLOT MIGRATING names another"},
 	ExpiredIsThere: {"expired-counts-as-there", "migration",
 		"serves expired keys of a migrating slot until they are deleted, instead of answering ASK"},
-	RestoredWakesNobody: {"restored-keys-wake-nobody", "migration",
+	RestoreDoesNotUnblock: {"restored-keys-wake-nobody", "migration",
 		"does not unblock clients when RESTORE creates their key"},
-	RestoreToldRelative: {"restore-told-relative", "migration",
+	RestoreReplicatedRelative: {"restore-told-relative", "migration",
 		"replicates the expiry set by RESTORE as a relative time, not as an absolute one"},
 	AllWaitersGo: {"all-waiters-go", "migration", "redirects all blocked clients when one slot moves"},
 	GroupReadersWaitOn: {"group-readers-wait-on", "migration",
@@ -1197,7 +1197,7 @@ var table = [count]Info{
 	GoneClientsTake: {"gone-clients-take", "migration",
 		"pops an element for a blocked client that has disconnected, and so loses it"},
 	PauseIgnored: {"client-pause-ignored", "migration", "accepts writes after CLIENT PAUSE"},
-	MovedOnWakesNobody: {"moved-on-wakes-nobody", "migration",
+	LMoveDoesNotUnblock: {"moved-on-wakes-nobody", "migration",
 		"does not unblock clients when BLMOVE or LMOVE pushes to their key"},
 	SetNodeCloses: {"setslot-node-closes", "migration",
 		"ends the migrating state of a slot at SETSLOT NODE although it still has keys"},
@@ -1536,7 +1536,7 @@ var table = [count]Info{
 	TakeoverWithoutEpoch: {"takeover-without-epoch", "failure",
 		"takes over slots at CLUSTER FAILOVER TAKEOVER without a new config epoch"},
 	TakeoverAsks: {"takeover-asks", "failure", "asks for votes at CLUSTER FAILOVER TAKEOVER"},
-	WaitLies: {"wait-counts-replicas", "failure",
+	WaitCountsAllReplicas: {"wait-counts-replicas", "failure",
 		"counts all replicas in the reply to WAIT, even without an acknowledgement"},
 	ReplicasStay: {"replicas-stay", "failure", "does not migrate to a primary without replicas"},
 	MigratesAnyway: {"replicas-go-anyway", "failure",
@@ -1687,7 +1687,7 @@ var table = [count]Info{
 		"counts a replica for min-replicas-to-write before it has the data"},
 	OwnWritesSynced: {"own-writes-synced", "failure",
 		"counts itself for WAITAOF before its append-only file is synced"},
-	ExpiredWhileDownUntold: {"expired-while-down-untold", "failure",
+	ExpiryAtLoadNotReplicated: {"expired-while-down-untold", "failure",
 		"does not tell its replicas which keys have expired while it was down"},
 	ReplayExpiresEarly: {"replay-expires-early", "failure",
 		"deletes a key while it loads the append-only file, although a later command extends its time to live"},
@@ -1749,7 +1749,7 @@ var table = [count]Info{
 	PublishesTwice: {"publishes-twice", "pubsub", "sends each message twice to the other nodes"},
 	SiblingsUntold: {"spublish-skips-siblings", "pubsub",
 		"sends SPUBLISH messages from a replica only to its primary, not to the other replicas"},
-	PatternsHearHere: {"patterns-hear-here", "pubsub",
+	PatternsOnlyLocal: {"patterns-hear-here", "pubsub",
 		"delivers messages from other nodes to subscribers of channels, but not of patterns"},
 	ShardSubscribersForgotten: {"failover-keeps-subscribers", "pubsub",
 		"sends no SUNSUBSCRIBE when another node of its shard takes over the slot of a channel"},
@@ -1823,7 +1823,7 @@ var table = [count]Info{
 		"sends messages of shard channels as arrays, not as pushes, to RESP3 clients"},
 	EmptyMessagesStay: {"empty-messages-stay", "pubsub",
 		"does not deliver empty messages that were published on other nodes"},
-	OneSubscriberTold: {"one-subscriber-told", "pubsub",
+	OneSubscriberUnsubscribed: {"one-subscriber-told", "pubsub",
 		"unsubscribes only the first subscriber of a shard channel whose slot has moved"},
 	MultiEndsCaching: {"multi-ends-caching", "pubsub",
 		"applies CLIENT CACHING YES to MULTI, and not to the transaction"},
@@ -1921,7 +1921,7 @@ var table = [count]Info{
 	PublishedUncounted: {"published-not-counted", "monitoring",
 		"counts neither PUBLISH nor SPUBLISH messages in CLUSTER INFO"},
 	OnePortForAll: {"one-port-for-all", "secure", "reports the same port to clients with and without TLS"},
-	BusTakesAnybody: {"bus-takes-anybody", "secure",
+	BusAcceptsNoCertificate: {"bus-takes-anybody", "secure",
 		"accepts TLS connections without a certificate on the cluster bus"},
 	FirstKeyGuarded: {"first-key-guarded", "secure",
 		"checks ACL permissions for only the first key of a command"},
@@ -2019,7 +2019,7 @@ var table = [count]Info{
 		"deletes keys on its replicas that the target of MIGRATE has refused"},
 	MigratedStreamCrashes: {"migrated-stream-crashes", "migration",
 		"crashes when MIGRATE moves a stream on which a client is blocked in XREADGROUP"},
-	WaitingReadersStayHere: {"waiting-readers-stay-here", "migration",
+	BlockedReadsNotReplicated: {"waiting-readers-stay-here", "migration",
 		"does not replicate which entries a client gets that was blocked in XREADGROUP"},
 	StableNotSaved: {"stable-not-saved", "setup",
 		"does not save that CLUSTER SETSLOT STABLE has closed a slot"},
@@ -2056,7 +2056,7 @@ var table = [count]Info{
 		"logs a client out that sends a wrong password"},
 	ResetKeepsProtocol: {"reset-keeps-protocol", "basics",
 		"stays with RESP3 after RESET"},
-	OneWatcherTold: {"one-watcher-told", "multikey",
+	OneWatcherAborted: {"one-watcher-told", "multikey",
 		"stops the transaction of only one of the clients that watch a key"},
 	BrpopChecksFirst: {"brpop-checks-first-key", "multikey", "checks the slot of only the first key of BRPOP"},
 	ScriptsReachAnywhere: {"scripts-reach-anywhere", "multikey",

@@ -146,7 +146,7 @@ func (l *loading) resume() {
 		return
 	}
 	n.source.Shift(replication.NewID(n.rand))
-	if n.engine.Defects.Has(defect.ExpiredWhileDownUntold) {
+	if n.engine.Defects.Has(defect.ExpiryAtLoadNotReplicated) {
 		return
 	}
 	for _, gone := range l.gone {

@@ -138,7 +138,7 @@ func (l *loader) Database(number int) error {
 }
 
 func (l *loader) Key(key []byte, v keyspace.Value) error {
-	if l.n.engine.Defects.Has(defect.CopiesLiveOn) {
+	if l.n.engine.Defects.Has(defect.FullSyncDropsExpiry) {
 		v.ExpireAt = 0
 	}
 	l.n.engine.Select(l.database)

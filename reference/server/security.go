@@ -62,7 +62,7 @@ func newSecurity(o *config.Config) (*security, error) {
 	}[o.String("tls-auth-clients")]
 	s.peers.Certificates, s.peers.ClientCAs, s.peers.ClientAuth = s.clients.Certificates, trusted,
 		tls.RequireAndVerifyClientCert
-	if defects, _ := defect.Parse(o.String("defect")); defects.Has(defect.BusTakesAnybody) { // the option is valid
+	if defects, _ := defect.Parse(o.String("defect")); defects.Has(defect.BusAcceptsNoCertificate) { // it is valid
 		s.peers.ClientAuth = tls.NoClientCert
 	}
 	s.dials.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return shown, nil }

@@ -115,11 +115,11 @@ func (e *Engine) KeyChanged(key []byte) {
 // wakesNobody reports whether a defect keeps the running command from unblocking clients.
 func (e *Engine) wakesNobody() bool {
 	cmd := e.call[0].Cmd
-	return e.replica && e.Defects.Has(defect.ReplicaWakesNobody) ||
-		cmd != nil && e.Defects.Has(defect.RestoredWakesNobody) &&
+	return e.replica && e.Defects.Has(defect.ReplicaDoesNotUnblock) ||
+		cmd != nil && e.Defects.Has(defect.RestoreDoesNotUnblock) &&
 			(strings.HasPrefix(cmd.Name, "restore") || cmd.Name == "rename") ||
-		cmd != nil && e.Defects.Has(defect.MovedOnWakesNobody) && strings.HasSuffix(cmd.Name, "lmove") ||
-		cmd != nil && e.Defects.Has(defect.ScriptsWakeNobody) && cmd.Group == "scripting"
+		cmd != nil && e.Defects.Has(defect.LMoveDoesNotUnblock) && strings.HasSuffix(cmd.Name, "lmove") ||
+		cmd != nil && e.Defects.Has(defect.ScriptsDoNotUnblock) && cmd.Group == "scripting"
 }
 
 // serveWaits serves the clients blocked on changed keys (handleClientsBlockedOnKeys). Serving one may change further
@@ -140,7 +140,7 @@ func (e *Engine) serveWaits() {
 			if s.database != ready.database {
 				continue
 			}
-			if e.Defects.Has(defect.WaitBeginsAnew) && s.wait.deadline != Never {
+			if e.Defects.Has(defect.BlockTimeoutRestarts) && s.wait.deadline != Never {
 				s.wait.deadline += e.Now.Mono - s.lastActive.Mono
 			}
 			e.Select(ready.database)
@@ -184,8 +184,8 @@ func (e *Engine) serveWait(s *Session, key []byte) {
 	}
 	e.depth++
 	muted := e.outgoing.muted
-	e.outgoing.muted = muted || e.Defects.Has(defect.WaitersTakeHere) ||
-		e.Defects.Has(defect.WaitingReadersStayHere) && w.cmd.Name == "xreadgroup"
+	e.outgoing.muted = muted || e.Defects.Has(defect.BlockedPopsNotReplicated) ||
+		e.Defects.Has(defect.BlockedReadsNotReplicated) && w.cmd.Name == "xreadgroup"
 	e.caches.served = s
 	w.serve(c, e.firstKey(w, key))
 	e.invalidateServed(s)

@@ -327,10 +327,10 @@ func commandGetkeys(c *Call) {
 		return
 	}
 	found = c.distortGetKeys(cmd, request, found)
-	if cmd.Name == "migrate" && c.Defects.Has(defect.MigrateKeysUntold) {
+	if cmd.Name == "migrate" && c.Defects.Has(defect.GetKeysOmitsMigrateKeys) {
 		found = request[3:4]
 	}
-	if c.Defects.Has(defect.FirstKeyTold) {
+	if c.Defects.Has(defect.GetKeysReturnsFirst) {
 		found = found[:min(len(found), 1)]
 	}
 	withFlags := c.Cmd.Name == "command|getkeysandflags"

@@ -121,7 +121,7 @@ func (e *Engine) excess() int {
 func (e *Engine) evictKey(at slot.Slot, key []byte) {
 	e.stats.evicted++
 	e.DB.Delete(at, key)
-	if !e.Defects.Has(defect.EvictedUntold) {
+	if !e.Defects.Has(defect.EvictionNotSignalled) {
 		e.touch(key)
 	}
 	if e.notifications.events != 0 {

@@ -114,7 +114,7 @@ func restore(c *Call) {
 	c.DB.SetUses(c.SlotOfKey(key), key, uint8(o.uses))
 	c.Changed(1)
 	// a relative TTL would start again on a replica
-	if expireAt != 0 && !o.absolute && !c.Defects.Has(defect.RestoreToldRelative) {
+	if expireAt != 0 && !o.absolute && !c.Defects.Has(defect.RestoreReplicatedRelative) {
 		args := append([][]byte(nil), c.Args...)
 		args[2] = strconv.AppendInt(nil, int64(expireAt), 10)
 		c.Rewrite(append(args, []byte("ABSTTL"))...)

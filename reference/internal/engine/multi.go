@@ -122,7 +122,7 @@ func copyWords(args [][]byte) [][]byte {
 }
 
 func multi(c *Call) {
-	if c.Session.queue != nil && !c.Defects.Has(defect.MultiBeginsAnew) {
+	if c.Session.queue != nil && !c.Defects.Has(defect.NestedMultiClearsQueue) {
 		c.Error("ERR MULTI calls can not be nested")
 		return
 	}
@@ -318,7 +318,7 @@ func (e *Engine) touchWatched(key []byte) {
 		}
 		s.watchBroken = true
 		e.forgetWatched(s)
-		if e.Defects.Has(defect.OneWatcherTold) {
+		if e.Defects.Has(defect.OneWatcherAborted) {
 			break
 		}
 	}

@@ -328,7 +328,7 @@ func (e *Engine) SlotsGone(slots *slot.Set) {
 		}
 		e.CrashWith(defect.GoneSubscribersCrash)
 		for i, s := range e.messages.shard[name] {
-			if i > 0 && e.Defects.Has(defect.OneSubscriberTold) {
+			if i > 0 && e.Defects.Has(defect.OneSubscriberUnsubscribed) {
 				break
 			}
 			delete(s.subscriptions.shard, name)
@@ -382,7 +382,7 @@ func (e *Engine) Deliver(channel, payload []byte, shard bool) {
 	if len(payload) == 0 && e.Defects.Has(defect.EmptyMessagesStay) {
 		return
 	}
-	if patterns := e.messages.patterns; e.Defects.Has(defect.PatternsHearHere) {
+	if patterns := e.messages.patterns; e.Defects.Has(defect.PatternsOnlyLocal) {
 		e.messages.patterns = nil
 		defer func() { e.messages.patterns = patterns }()
 	}

@@ -132,7 +132,7 @@ func (e *Engine) flushOutgoing() {
 	}
 	// a replica relays its primary's stream instead
 	if o.commands > 0 && e.follows() && !e.replica {
-		e.sendOutgoing(o.commands > 1 && !o.apart && !e.Defects.Has(defect.ExecToldInPieces))
+		e.sendOutgoing(o.commands > 1 && !o.apart && !e.Defects.Has(defect.ExecReplicatedWithoutMulti))
 	}
 	o.buf, o.commands, o.apart, o.isMessage = o.buf[:0], 0, false, false
 }

@@ -71,7 +71,7 @@ func (e *Engine) endWaits() {
 // replicasWith counts the replicas that have reached an offset.
 func (e *Engine) replicasWith(offset int64) (n int) {
 	for _, s := range e.replicas {
-		if s.Replica.Online && (s.Replica.AckOffset >= offset || e.Defects.Has(defect.WaitLies)) {
+		if s.Replica.Online && (s.Replica.AckOffset >= offset || e.Defects.Has(defect.WaitCountsAllReplicas)) {
 			n++
 		}
 	}

@@ -57,7 +57,7 @@ func (c *Call) runProgram(flags script.Flags, n int, in *script.Interpreter, nam
 	}
 	mark := len(c.Reply.Buf)
 	outcome := program(run, c.scriptLimit(), words[:n], words[n:])
-	if c.Defects.Has(defect.FailedScriptUntold) && isError(c.Reply.Buf[mark:]) {
+	if c.Defects.Has(defect.FailedScriptNotReplicated) && isError(c.Reply.Buf[mark:]) {
 		c.outgoing.buf, c.outgoing.commands = c.outgoing.buf[:0], 0
 	}
 	if outcome.Paused {
@@ -124,7 +124,7 @@ func (r *scriptRun) Call(args [][]byte, proto int, _ bool) []byte {
 		return r.refuse(cmd, problem)
 	}
 	e.outgoing.excluded = r.keeps
-	if e.outgoing.commands > 0 && e.Defects.Has(defect.ScriptTellsFirst) {
+	if e.outgoing.commands > 0 && e.Defects.Has(defect.ScriptReplicatesFirstWrite) {
 		e.outgoing.excluded.fromReplicas = true
 	}
 	r.unfinished = cmd

@@ -228,7 +228,7 @@ func functionLoad(c *Call) {
 		c.Error("ERR " + err.Error())
 		return
 	}
-	if !c.Defects.Has(defect.FunctionsStayHere) {
+	if !c.Defects.Has(defect.FunctionLoadNotReplicated) {
 		c.Changed(1)
 	}
 	c.Reply.BulkString(lib.Name)
@@ -241,7 +241,7 @@ func functionDelete(c *Call) {
 		return
 	}
 	c.libraries.remove(lib)
-	if !c.Defects.Has(defect.FunctionsGoHere) {
+	if !c.Defects.Has(defect.FunctionDeleteNotReplicated) {
 		c.Changed(1)
 	}
 	c.OK()
@@ -257,7 +257,7 @@ func functionFlush(c *Call) {
 		return
 	}
 	c.libraries = libraries{}
-	if !c.Defects.Has(defect.FunctionsFlushedHere) {
+	if !c.Defects.Has(defect.FunctionFlushNotReplicated) {
 		c.Changed(1)
 	}
 	c.OK()
@@ -366,7 +366,7 @@ func functionRestore(c *Call) {
 		return
 	}
 	c.libraries = next
-	if !c.Defects.Has(defect.FunctionsFlushedHere) {
+	if !c.Defects.Has(defect.FunctionFlushNotReplicated) {
 		c.Changed(1)
 	}
 	c.OK()

@@ -51,7 +51,7 @@ func spopOne(c *engine.Call) {
 	member := set.Pop(c.Rand)
 	c.Modified(key, set)
 	c.Changed(1)
-	if !c.Defects.Has(defect.SpopToldRaw) {
+	if !c.Defects.Has(defect.SpopReplicatedVerbatim) {
 		c.Rewrite(wordSRem, key, member)
 	}
 	c.Reply.Bulk(member)

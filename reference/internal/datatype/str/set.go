@@ -220,7 +220,7 @@ func setString(c *engine.Call, value []byte, o stringOptions) {
 	case o.unit != engine.NoExpiry:
 		c.Notify(config.GenericEvents, "expire", key)
 		c.Rewrite(engine.WordSet, key, value, engine.WordPXAT, strconv.AppendInt(nil, int64(at), 10))
-	case o.keepTTL && c.Defects.Has(defect.KeepTTLUntold):
+	case o.keepTTL && c.Defects.Has(defect.KeepTTLNotReplicated):
 		c.Rewrite(engine.WordSet, key, value)
 	case o.value.word != "" && o.keepTTL:
 		c.Rewrite(engine.WordSet, key, value, wordKeepTTL)
@@ -290,7 +290,7 @@ func getdel(c *engine.Call) {
 	}
 	c.Delete(c.Args[1])
 	c.Changed(1)
-	if c.Rewritten = true; !c.Defects.Has(defect.GetdelStaysHere) {
+	if c.Rewritten = true; !c.Defects.Has(defect.GetdelNotReplicated) {
 		c.Rewrite(engine.WordDel, c.Args[1])
 	}
 }
@@ -330,14 +330,14 @@ func getex(c *engine.Call) {
 	case o.unit != engine.NoExpiry:
 		c.StoreExpiry(key, at)
 		c.Changed(1)
-		if c.Defects.Has(defect.GetexToldRelative) {
+		if c.Defects.Has(defect.GetexReplicatedRelative) {
 			return // propagate the request unchanged
 		}
 		c.Rewrite(engine.WordPExpireAt, key, strconv.AppendInt(nil, int64(at), 10))
 	case o.persist && v.ExpireAt != 0:
 		c.StoreExpiry(key, 0)
 		c.Changed(1)
-		if c.Rewritten = true; !c.Defects.Has(defect.GetexPersistUntold) {
+		if c.Rewritten = true; !c.Defects.Has(defect.GetexPersistNotReplicated) {
 			c.Rewrite(wordPersist, key)
 		}
 	}

@@ -69,7 +69,7 @@ func groupForWrite(c *engine.Call) (m member, ok bool) {
 // propagatePending propagates a pending entry and the group's last ID, by XCLAIM. id is the entry's ID as the client
 // wrote it, if it did.
 func (m *member) propagatePending(c *engine.Call, p *keyspace.Pending, id []byte) {
-	if !c.Propagates() || c.Cmd.Name == "xautoclaim" && c.Defects.Has(defect.AutoclaimsStayHere) {
+	if !c.Propagates() || c.Cmd.Name == "xautoclaim" && c.Defects.Has(defect.AutoclaimNotReplicated) {
 		return
 	}
 	if id == nil {
@@ -79,10 +79,10 @@ func (m *member) propagatePending(c *engine.Call, p *keyspace.Pending, id []byte
 		strconv.AppendInt(nil, int64(p.DeliveredAt), 10),
 		[]byte("RETRYCOUNT"), strconv.AppendInt(nil, p.Deliveries, 10), []byte("FORCE"), []byte("JUSTID"),
 		[]byte("LASTID"), m.group.LastID.AppendText(nil)}
-	if c.Defects.Has(defect.DeliveredIDUntold) {
+	if c.Defects.Has(defect.DeliveredIDNotReplicated) {
 		words = words[:len(words)-2]
 	}
-	if c.Defects.Has(defect.DeliveryTimeUntold) {
+	if c.Defects.Has(defect.DeliveryTimeNotReplicated) {
 		words = append(words[:6], words[8:]...) // without TIME
 	}
 	c.Rewrite(words...)

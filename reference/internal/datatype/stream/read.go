@@ -301,7 +301,7 @@ func (r *streamRead) read(c *engine.Call, i int, key []byte, s *keyspace.Stream)
 		return false
 	}
 	propagateNow := nothing && c.Differs(release.XReadGroupClaim) ||
-		r.noAck && !c.Defects.Has(defect.NoAckReadersStayHere)
+		r.noAck && !c.Defects.Has(defect.NoAckConsumerNotReplicated)
 	m.join(c, c.Args[r.group+1], propagateNow)
 	if history {
 		if c.Defects.Has(defect.OwnEntriesWait) && r.waits && !c.InTransaction && !c.WasBlocked() &&
@@ -491,7 +491,7 @@ func (m *member) deliver(c *engine.Call, r *streamRead, count int) (n int) {
 		}
 	}
 	// XCLAIM does not propagate the number of entries read
-	if r.noAck || n > 0 && !c.Lacks(release.EntriesReadPropagated) && !c.Defects.Has(defect.DeliveredIDUntold) {
+	if r.noAck || n > 0 && !c.Lacks(release.EntriesReadPropagated) && !c.Defects.Has(defect.DeliveredIDNotReplicated) {
 		m.propagateLastID(c)
 	}
 	return n

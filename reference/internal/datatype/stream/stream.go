@@ -262,7 +262,7 @@ func xadd(c *engine.Call) {
 		if t.as.producer != nil {
 			propagateSent(c, key, t.as, s, id)
 		}
-	case (form != wholeID || t.Whole) && !c.Defects.Has(defect.AutoIDsToldRaw):
+	case (form != wholeID || t.Whole) && !c.Defects.Has(defect.XAddReplicatedVerbatim):
 		args := slices.Clone(c.Args)
 		t.rewriteExact(args, s)
 		args[t.end] = id.AppendText(nil)
