@@ -34,21 +34,38 @@ var slowQueries = [][]string{
 	{"COMMAND", "LIST"},
 }
 
+// session is a connection on which each round trip has the same time, however many a node needs.
+type session struct {
+	conn  *wire.Conn
+	limit time.Duration
+}
+
+func (s session) pipeline(ctx context.Context, commands ...[]string) ([]wire.Value, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.limit)
+	defer cancel()
+	return s.conn.Pipeline(ctx, commands...)
+}
+
+func (s session) do(ctx context.Context, command ...string) (wire.Value, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.limit)
+	defer cancel()
+	return s.conn.Do(ctx, command...)
+}
+
 // ask sends all queries to one node.
 func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
-	whole := ctx
-	ctx, cancel := context.WithTimeout(whole, l.limit)
+	connecting, cancel := context.WithTimeout(ctx, l.limit)
 	defer cancel()
-	conn, err := wire.Dial(ctx, addr)
+	dialed, err := wire.Dial(connecting, addr)
 	if err != nil {
 		return Node{}, err
 	}
-	defer conn.Close()
-	n := Node{Addr: addr, Refused: map[string]string{}, CertificateEnds: conn.CertificateEnds()}
+	defer dialed.Close()
+	n := Node{Addr: addr, Refused: map[string]string{}, CertificateEnds: dialed.CertificateEnds()}
 	sent := time.Now()
-	first, err := conn.Do(ctx, "PING")
+	first, err := dialed.Do(connecting, "PING")
 	if err != nil {
-		err = conn.Explain(ctx, err)
+		err = dialed.Explain(connecting, err)
 		if known := (*access.Trouble)(nil); errors.As(err, &known) {
 			return Node{}, known
 		}
@@ -58,7 +75,7 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 	if err := target.Refusal(addr, first); err != nil {
 		return Node{}, err
 	}
-	before := l.before[addr]
+	conn, before := session{dialed, l.limit}, l.before[addr]
 	replies, err := n.query(ctx, conn, queries...)
 	if err != nil {
 		return Node{}, err
@@ -68,7 +85,7 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 	if n.Loading && replies[0].IsError() {
 		return n, nil
 	}
-	if err := n.readView(ctx, replies[0]); err != nil || n.Loading {
+	if err := n.readView(connecting, replies[0]); err != nil || n.Loading {
 		return n, err
 	}
 	if before == nil || before.ID != n.ID || before.Loading {
@@ -79,8 +96,6 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 	} else {
 		n.keepSettings(before)
 	}
-	ctx, cancel = context.WithTimeout(whole, l.limit+sampleTime)
-	defer cancel()
 	if err := n.examine(ctx, conn, before); err != nil {
 		n.Refused[countKeysInSlot] = err.Error()
 	}
@@ -88,8 +103,8 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 }
 
 // query sends queries in one pipeline, and notes which of them the node refuses.
-func (n *Node) query(ctx context.Context, conn *wire.Conn, queries ...[]string) ([]wire.Value, error) {
-	replies, err := conn.Pipeline(ctx, queries...)
+func (n *Node) query(ctx context.Context, conn session, queries ...[]string) ([]wire.Value, error) {
+	replies, err := conn.pipeline(ctx, queries...)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", n.Addr, err)
 	}
@@ -136,7 +151,7 @@ func (n *Node) ownLine() *wire.NodeLine {
 }
 
 // readSettings sends the slowQueries.
-func (l *collector) readSettings(ctx context.Context, conn *wire.Conn, n *Node) error {
+func (l *collector) readSettings(ctx context.Context, conn session, n *Node) error {
 	replies, err := n.query(ctx, conn, slowQueries...)
 	if err != nil {
 		return err
@@ -229,7 +244,7 @@ func (l *collector) users(reply wire.Value) map[string]string {
 }
 
 // callable returns the commands in COMMAND LIST that can be called by their names. It also lists renamed ones.
-func (n *Node) callable(ctx context.Context, conn *wire.Conn, list wire.Value) (map[string]string, error) {
+func (n *Node) callable(ctx context.Context, conn session, list wire.Value) (map[string]string, error) {
 	query := []string{"COMMAND", "INFO"}
 	for _, item := range list.Items {
 		if !strings.Contains(item.Text, "|") { // a subcommand

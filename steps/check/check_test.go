@@ -115,6 +115,8 @@ func optionStories(t *testing.T) {
 			restore: set("maxmemory", "0")},
 		story{name: "a node answers late", want: "node-timeout-short", typed: true,
 			cause: func() {
+				c.accept("node-unreachable", "node-failed", "node-suspected", "bus-link-down")
+				c.ask = []int{3}
 				c.before = func() {
 					c.must(c.node(3).Pause(c.ctx))
 					time.AfterFunc(700*time.Millisecond, func() { c.node(3).Resume(c.ctx) })
@@ -247,7 +249,8 @@ func certificateStory(t *testing.T) {
 	c.options.Accept = []string{"no-replica", "few-primaries"}
 	c.tell(
 		story{name: "a new node has no slots", cause: func() { c.accept("certificate-ends") }, want: "slots-unserved",
-			typed: true, restore: func() { c.set(place{"0", "key"}, "value") }},
+			byHand:  func() { c.do(0, "CLUSTER", "ADDSLOTSRANGE", "0", "16383") },
+			restore: func() { c.set(place{"0", "key"}, "value") }},
 		story{name: "a certificate ends", want: "certificate-ends", typed: true,
 			cause:  func() { c.limit(func(l *Limits) { l.Certificate = 20 * time.Minute }) },
 			byHand: func() { ca.Issue("server", time.Now().Add(time.Hour)) }},

@@ -232,7 +232,7 @@ func (c *testCluster) check() (report *Report) {
 			c.before()
 		}
 		report, _ = Check(c.ctx, addrs, time.Second, o)
-		return report != nil
+		return report != nil && !strings.Contains(fmt.Sprint(report.Unjudged), "no answer in time")
 	})
 	return report
 }

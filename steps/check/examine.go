@@ -13,7 +13,7 @@ import (
 )
 
 // examine sends the queries that depend on a node's first answers. before is its answer to the last check, or nil.
-func (n *Node) examine(ctx context.Context, conn *wire.Conn, before *Node) error {
+func (n *Node) examine(ctx context.Context, conn session, before *Node) error {
 	if err := n.measureRates(ctx, conn); err != nil {
 		return err
 	}
@@ -35,7 +35,7 @@ const sampleTime = 100 * time.Millisecond
 
 // measureRates takes the rates that a node reports and, if they are high, confirms them by its counters. They cover the
 // last seconds, so they also contain a full synchronization, and the commands of an earlier check.
-func (n *Node) measureRates(ctx context.Context, conn *wire.Conn) error {
+func (n *Node) measureRates(ctx context.Context, conn session) error {
 	const kilobyte, fewCommands, fewBytes = 1024, 100, 1024
 	first := func(field string) float64 { return numberIn(n.Info[field]) }
 	n.rates = rates{first("instantaneous_ops_per_sec"),
@@ -44,12 +44,12 @@ func (n *Node) measureRates(ctx context.Context, conn *wire.Conn) error {
 		return nil
 	}
 	began := time.Now()
-	start, err := conn.Do(ctx, "INFO")
+	start, err := conn.do(ctx, "INFO")
 	if err != nil {
 		return err
 	}
 	time.Sleep(sampleTime)
-	end, err := conn.Do(ctx, "INFO")
+	end, err := conn.do(ctx, "INFO")
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (k *slotKeys) isEmpty() bool { return len(k.foreign) == 0 && k.hidden == 0 
 
 // countKeys looks for keys outside the slots of a primary, in each database. It counts in the other slots only if its
 // own do not have all keys.
-func (n *Node) countKeys(ctx context.Context, conn *wire.Conn, own *wire.NodeLine) error {
+func (n *Node) countKeys(ctx context.Context, conn session, own *wire.NodeLine) error {
 	if n.Refused["INFO"] != "" {
 		return nil
 	}
@@ -132,7 +132,7 @@ type uncounted struct{ keys, changes int64 }
 
 // countIn returns the keys of one database by slot, or nil if the node refuses. It uses no transaction, whose queue
 // takes enough memory to make a full node evict keys.
-func (n *Node) countIn(ctx context.Context, conn *wire.Conn, db string, slots []int) (map[int]int64, uncounted, error) {
+func (n *Node) countIn(ctx context.Context, conn session, db string, slots []int) (map[int]int64, uncounted, error) {
 	var commands [][]string
 	if db != "0" { // which is counted first
 		commands = append(commands, []string{"SELECT", db})
@@ -143,10 +143,10 @@ func (n *Node) countIn(ctx context.Context, conn *wire.Conn, db string, slots []
 		commands = append(commands, []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot)})
 	}
 	commands = append(commands, []string{"INFO"})
-	const atOnce = 512 // between them the node serves its clients
+	const atOnce = 1024 // between them the node serves its clients
 	var replies []wire.Value
 	for part := range slices.Chunk(commands, atOnce) {
-		more, err := conn.Pipeline(ctx, part...)
+		more, err := conn.pipeline(ctx, part...)
 		if err != nil {
 			return nil, uncounted{}, err
 		}
@@ -174,11 +174,11 @@ func (n *Node) countIn(ctx context.Context, conn *wire.Conn, db string, slots []
 var controllerName = regexp.MustCompile(` name=clusterspec-control:([\w-]+) `)
 
 // findMoves looks for signs that somebody is moving slots from or to a primary.
-func (n *Node) findMoves(ctx context.Context, conn *wire.Conn, own *wire.NodeLine, before *Node) error {
+func (n *Node) findMoves(ctx context.Context, conn session, own *wire.NodeLine, before *Node) error {
 	n.moves.atomic = numberIn(n.State["cluster_slot_migration_active_tasks"]) > 0 ||
 		numberIn(n.State["cluster_slot_migration_active_trim_running"]) > 0
 	if n.Info["valkey_version"] != "" || n.keys != nil && !n.keys.isEmpty() {
-		jobs, err := conn.Do(ctx, "CLUSTER", "GETSLOTMIGRATIONS")
+		jobs, err := conn.do(ctx, "CLUSTER", "GETSLOTMIGRATIONS")
 		if err != nil {
 			return err
 		}

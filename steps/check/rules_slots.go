@@ -115,8 +115,11 @@ func slotsUnserved(p *clusterView) []Finding {
 	f := Finding{
 		Severity: Problem, stops: true, key: strconv.Itoa(unserved[0]),
 		What: fmt.Sprintf("%s not served by any node: %s", isOrAre(len(unserved), "slot"), slotList(unserved)),
-		How: "find out which node has keys of these slots, and give them to that one with CLUSTER ADDSLOTS; keys on " +
-			"any other node cannot be read afterwards",
+		How: "find the node that has the keys of these slots. If the others have forgotten it, introduce it with " +
+			"CLUSTER MEET; otherwise give it the slots with CLUSTER ADDSLOTS. Keys on any other node are lost then",
+	}
+	if len(p.shards) == 0 {
+		f.How = "no cluster was formed yet, or this node has lost its files: add it to its cluster, or form a new one"
 	}
 	heirs := p.heirs(unserved)
 	for _, m := range p.members {
@@ -124,7 +127,7 @@ func slotsUnserved(p *clusterView) []Finding {
 		if len(slots) == 0 {
 			continue
 		}
-		f.How = "give each slot to the node that has its keys, if any has"
+		f.How = "give each slot to the node that has its keys or, without keys, to its former owner"
 		taken := slices.DeleteFunc(slices.Clone(slots), func(slot int) bool { return ownerSeenBy(m, slot) == "" })
 		if len(taken) > 0 {
 			f.Do = append(f.Do, p.slotsCommand(m, "DELSLOTS", taken))
@@ -141,22 +144,20 @@ func (p *clusterView) heirs(slots []int) map[*member][]int {
 		return nil
 	}
 	heirs := map[*member][]int{}
-	var empty []int
 	for _, slot := range slots {
-		switch holders := only(primaries, func(m *member) bool { return m.mayHold(slot) }); len(holders) {
-		case 0:
-			empty = append(empty, slot)
-		case 1:
-			heirs[holders[0]] = append(heirs[holders[0]], slot)
-		default:
+		candidates := only(primaries, func(m *member) bool { return m.mayHold(slot) })
+		if len(candidates) == 0 {
+			// If no node names a former owner, that may be one that they have forgotten, and that still has the keys.
+			for _, m := range p.running() {
+				if former := p.byID[ownerSeenBy(m, slot)]; slices.Contains(primaries, former) {
+					candidates = []*member{former}
+				}
+			}
+		}
+		if len(candidates) != 1 || candidates[0].facts.keys == nil {
 			return nil
 		}
-	}
-	slices.SortStableFunc(primaries, func(a, b *member) int { return cmp.Compare(a.SlotCount(), b.SlotCount()) })
-	for _, m := range primaries { // each gets at most its share
-		share := (wire.Slots + len(primaries) - 1) / len(primaries)
-		n := min(len(empty), max(0, share-m.SlotCount()-len(heirs[m])))
-		heirs[m], empty = slices.Sorted(slices.Values(append(heirs[m], empty[:n]...))), empty[n:]
+		heirs[candidates[0]] = append(heirs[candidates[0]], slot)
 	}
 	return heirs
 }
