@@ -3,7 +3,10 @@ package control_test
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -41,6 +44,57 @@ func TestAddAndRemoveControllers(t *testing.T) {
 		return len(members) == 2 && members[1] == member{ID: "3"}
 	})
 	third.must("POST", "/cluster/plans", `{}`, nil)
+
+	// The leader leaves, and then the other one is a group by itself.
+	until(t, "the leader is removed", func() bool {
+		status, _ := third.answer("DELETE", "/controllers/1", "")
+		return status == http.StatusOK || status == http.StatusNotFound
+	})
+	until(t, "it knows that", func() bool {
+		_, answer := first.ask("GET", "/readyz", "")
+		return strings.Contains(string(answer), "was removed")
+	})
+	first.kill()
+	third.must("POST", "/cluster/plans", `{}`, nil)
+
+	for _, header := range [][2]string{{"Host", "elsewhere.example"}, {"Origin", "http://elsewhere.example"}} {
+		request, _ := http.NewRequest("POST", "http://"+third.raftAddress()+"/raft", nil)
+		request.Header.Set("Controller-From", "9")
+		if request.Header.Set(header[0], header[1]); header[0] == "Host" {
+			request.Host = header[1]
+		}
+		response, err := (&http.Transport{}).RoundTrip(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if response.Body.Close(); response.StatusCode != http.StatusForbidden {
+			t.Errorf("the Raft port answers %s to a request with %q", response.Status, header)
+		}
+	}
+}
+
+// TestRefusalsAreShown gives two controllers different tokens.
+func TestRefusalsAreShown(t *testing.T) {
+	t.Parallel()
+	var pair []*controller
+	var peers []string
+	for _, id := range []string{"1", "2"} {
+		tokens := filepath.Join(t.TempDir(), "tokens")
+		if err := os.WriteFile(tokens, []byte("the-token-of-number-"+id), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		c := newController(t, forward(t, func() string { return "" }),
+			"--id", id, "--raft", "127.0.0.1:0", "--token-file", tokens)
+		pair, peers = append(pair, c), append(peers, id+"="+forward(t, c.raftAddress))
+	}
+	for _, c := range pair {
+		c.args = append(c.args, "--peers", strings.Join(peers, ","))
+		c.launch()
+	}
+	until(t, "the log and /readyz have the cause", func() bool {
+		_, answer := pair[0].ask("GET", "/readyz", "")
+		return strings.Contains(string(answer), "401") && strings.Contains(pair[0].said.String(), "the group's token")
+	})
 }
 
 // TestLeaderAddressIsKnown asks each controller of a group for the leader as soon as it is ready.

@@ -26,7 +26,8 @@ const (
 	Election = time.Second
 	// Lease is how long a leader may act after a majority last confirmed it. A new leader waits as long before it acts.
 	Lease = time.Second
-	never = 1 << 30 // ticks: Raft's own election timer is off, because its randomness cannot be seeded
+	// quorumTicks is after how many heartbeats a leader steps down if no majority has answered any of them.
+	quorumTicks = 15
 )
 
 // Config is what a member starts with.
@@ -63,7 +64,8 @@ type Member struct {
 func New(c Config) (*Member, error) {
 	quiet := &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}
 	raw, err := raft.NewRawNode(&raft.Config{
-		ID: c.ID, ElectionTick: never, HeartbeatTick: 1, Storage: c.Storage, Applied: c.Applied,
+		ID: c.ID, ElectionTick: quorumTicks, HeartbeatTick: 1, CheckQuorum: true,
+		Storage: c.Storage, Applied: c.Applied,
 		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64, MaxUncommittedEntriesSize: 64 << 20, PreVote: true,
 		StepDownOnRemoval: true, Logger: quiet,
 	})
@@ -119,12 +121,21 @@ func (m *Member) Wake(now time.Time) {
 		if m.leading {
 			m.raw.ReadIndex(binary.BigEndian.AppendUint64(nil, uint64(now.Sub(m.start))))
 			m.promote()
+			m.raw.Tick() // others do not tick, because the randomness of Raft's election timer cannot be seeded
 		}
-		m.raw.Tick()
 	}
+	m.forgetSilentLeader(now)
 	if !m.leading && !m.lost && !now.Before(m.campaignAt) {
 		m.postpone(now)
 		_ = m.raw.Campaign() // fails for a removed member, which need not stand
+	}
+}
+
+// forgetSilentLeader lets a follower vote again.
+func (m *Member) forgetSilentLeader(now time.Time) {
+	if status := m.raw.BasicStatus(); status.RaftState == raft.StateFollower && status.Lead != raft.None &&
+		now.Sub(m.leaderHeardAt) >= Election {
+		_ = m.raw.ForgetLeader() // cannot fail for a follower
 	}
 }
 
@@ -141,11 +152,7 @@ func (m *Member) Receive(now time.Time, message *raftpb.Message) {
 	}
 	switch message.GetType() {
 	case raftpb.MsgPreVote, raftpb.MsgVote:
-		follows := !m.leaderHeardAt.IsZero() && now.Sub(m.leaderHeardAt) < Election ||
-			m.leading && now.Sub(m.confirmed) < Election
-		if follows && string(message.GetContext()) != "CampaignTransfer" {
-			return
-		}
+		m.forgetSilentLeader(now)
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
 		if message.GetTerm() >= m.raw.BasicStatus().GetTerm() {
 			m.leaderHeardAt = now
@@ -167,7 +174,13 @@ func (m *Member) Change(id uint64, add bool) error {
 	if add {
 		return m.propose(raftpb.ConfChangeAddLearnerNode, id)
 	}
-	return m.propose(raftpb.ConfChangeRemoveNode, id)
+	return m.Remove(id, nil)
+}
+
+// Remove proposes to remove a member, with a context that is part of the committed change.
+func (m *Member) Remove(id uint64, context []byte) error {
+	kind := raftpb.ConfChangeRemoveNode
+	return m.raw.ProposeConfChange(&raftpb.ConfChange{Type: &kind, NodeId: &id, Context: context})
 }
 
 func (m *Member) propose(kind raftpb.ConfChangeType, id uint64) error {
@@ -176,9 +189,11 @@ func (m *Member) propose(kind raftpb.ConfChangeType, id uint64) error {
 
 // promote gives a vote to a learner that keeps up.
 func (m *Member) promote() {
-	learner := uint64(0)
+	const mostBehind = 100 // entries
+	learner, commit := uint64(0), m.raw.BasicStatus().GetCommit()
 	m.raw.WithProgress(func(id uint64, kind raft.ProgressType, progress tracker.Progress) {
-		if kind == raft.ProgressTypeLearner && progress.State == tracker.StateReplicate {
+		if kind == raft.ProgressTypeLearner && progress.State == tracker.StateReplicate && progress.RecentActive &&
+			progress.Match+mostBehind >= commit {
 			learner = id
 		}
 	})
@@ -205,6 +220,17 @@ func (m *Member) Unsent(to uint64, snapshot bool) {
 	if snapshot {
 		m.raw.ReportSnapshot(to, raft.SnapshotFailure)
 	}
+}
+
+// SnapshotSent reports that a snapshot has reached a member. Raft sends it nothing more until it knows that.
+func (m *Member) SnapshotSent(to uint64) { m.raw.ReportSnapshot(to, raft.SnapshotFinish) }
+
+// Match is the last entry that the leader knows a member to have.
+func (m *Member) Match(id uint64) uint64 { return m.raw.Status().Progress[id].Match }
+
+// Isolated reports whether this member is the leader, but no majority has followed it for the time of a lease.
+func (m *Member) Isolated(now time.Time) bool {
+	return m.leading && !m.isAlone() && now.Sub(m.confirmed) > Lease && now.Sub(m.elected) > Lease
 }
 
 // Ready returns what is to be written, sent and applied, if there is anything.

@@ -2,21 +2,17 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"go.etcd.io/raft/v3"
-	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/clusterspec/clusterspec/reference/control/group"
+	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/store"
 )
@@ -31,267 +27,237 @@ var errNoMajority = errors.New(
 	"no majority of the controllers confirmed this within 5 s, but it may still happen: check GET /operations before " +
 		"you repeat it, or repeat it with the same Idempotency-Key")
 
-// envelope marks an entry, so that its proposer recognizes it when it is applied.
-type envelope struct {
-	Mark  uint64        `json:"mark"`
-	Entry journal.Entry `json:"entry"`
-}
-
-type applied struct {
-	op  *journal.Operation
-	err error
-}
-
-// agreement drives a group.Member: it stores, sends and applies what the member returns, and holds the journal.
+// agreement drives a consensus.Machine with the clock, the disk and the network.
 type agreement struct {
-	store  *store.Store
-	member *group.Member // used by run only
-	send   func(to uint64, messages []*raftpb.Message)
-
-	inbox chan *raftpb.Message
+	store *store.Store
+	send  func(consensus.Packet) error // returns an error at once if it cannot take the packet
 	calls chan func(now time.Time)
 
 	until  atomic.Int64 // when this controller's right to act ends, in ns since start
 	leader atomic.Uint64
-	lost   atomic.Bool // see group.Member.Lost
 	start  time.Time
-	keep   uint64 // how many entries to keep when compacting
 
 	mu      sync.Mutex
-	journal *journal.Journal
-	members *raftpb.ConfState
-	waiting map[uint64]chan applied
+	machine *consensus.Machine // only run changes it
+	waiting map[uint64]chan consensus.Result
 	changed chan struct{} // closed and replaced at each change
 	failure error         // why the journal cannot be written
 }
 
-func newAgreement(
-	s *store.Store, id uint64, members []uint64, send func(uint64, []*raftpb.Message),
-) (*agreement, error) {
-	saved, err := s.Snapshot()
+func newAgreement(s *store.Store, config *Config, send func(consensus.Packet) error) (*agreement, error) {
+	id, founders, err := config.members()
 	if err != nil {
 		return nil, err
 	}
-	a := &agreement{
-		store: s, send: send, inbox: make(chan *raftpb.Message, 1024), calls: make(chan func(time.Time)),
-		start: time.Now(), keep: keepEntries,
-		journal: journal.New(), members: saved.GetMetadata().GetConfState(),
-		waiting: map[uint64]chan applied{}, changed: make(chan struct{}),
-	}
-	if !raft.IsEmptySnap(saved) {
-		if a.journal, err = journal.Load(saved.GetData()); err != nil {
-			return nil, err
-		}
-	}
-	a.member, err = group.New(group.Config{
-		ID: id, Members: members, Storage: s, Applied: saved.GetMetadata().GetIndex(),
+	a := &agreement{store: s, send: send, calls: make(chan func(time.Time)), start: time.Now(),
+		waiting: map[uint64]chan consensus.Result{}, changed: make(chan struct{})}
+	a.machine, err = consensus.New(consensus.Config{
+		ID: id, Founders: founders, Peers: config.Peers, Storage: s, Keep: keepEntries,
 		Seed: rand.Uint64(), Now: a.start,
+		Own: journal.Controller{ID: config.ID, Address: config.publicAddress(), Raft: config.Peers[config.ID],
+			Folder: s.Folder},
 	})
 	return a, err
 }
 
-// run is the event loop. It ends with the context.
-func (a *agreement) run(ctx context.Context) {
+// run is the event loop. It ends with the context, or when the journal cannot be read.
+func (a *agreement) run(ctx context.Context) error {
 	timer := time.NewTimer(0)
-	for {
+	for call := func(time.Time) {}; ; {
+		if err := a.turn(ctx, call); err != nil {
+			return err
+		}
+		timer.Reset(time.Until(a.machine.Deadline()))
 		select {
 		case <-ctx.Done():
-			return
-		case message := <-a.inbox:
-			a.member.Receive(time.Now(), message)
-		case call := <-a.calls:
-			call(time.Now())
+			return nil
+		case call = <-a.calls:
 		case <-timer.C:
+			call = a.machine.Wake
 		}
-		now := time.Now()
-		if !now.Before(a.member.Deadline()) {
-			a.member.Wake(now)
-		}
-		for ready, some := a.member.Ready(now); some; ready, some = a.member.Ready(now) {
-			if !a.write(ctx, ready) {
-				return
-			}
-			a.deliver(ready.Messages)
-			a.apply(ready)
-			now = time.Now()
-			a.member.Advance(now, ready)
-		}
-		a.publish(now)
-		timer.Reset(time.Until(a.member.Deadline()))
 	}
 }
 
-// write stores a Ready, and retries while the disk is full: no message may be sent before it is stored.
+// turn makes a call on the machine, and does all that follows from it.
+func (a *agreement) turn(ctx context.Context, call func(time.Time)) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	call(time.Now())
+	for ready, some := a.machine.Ready(time.Now()); some; ready, some = a.machine.Ready(time.Now()) {
+		if !a.write(ctx, ready) {
+			return ctx.Err()
+		}
+		out, err := a.machine.Saved(time.Now(), ready)
+		if err != nil {
+			return err
+		}
+		for _, packet := range out.Packets {
+			if err := a.send(packet); err != nil {
+				a.machine.Delivered(time.Now(), packet, err)
+			}
+		}
+		for _, result := range out.Results {
+			if waiter := a.waiting[result.Mark]; waiter != nil {
+				waiter <- result
+				delete(a.waiting, result.Mark)
+			}
+		}
+		a.publish(out.Changed)
+	}
+	a.publish(false)
+	return nil
+}
+
+// write stores a Ready, and retries while the disk is full: no message may be sent before it is stored. Others can read
+// the journal meanwhile.
 func (a *agreement) write(ctx context.Context, ready raft.Ready) bool {
-	for {
+	for ctx.Err() == nil {
+		failed := a.failure != nil
+		a.mu.Unlock()
+		if failed {
+			select {
+			case <-ctx.Done():
+			case <-time.After(time.Second):
+			}
+		}
 		err := a.store.Save(ready)
 		a.mu.Lock()
-		a.failure = err
-		a.mu.Unlock()
-		if err == nil {
+		if a.failure = err; err == nil {
 			return true
 		}
 		a.until.Store(0)
-		select {
-		case <-ctx.Done():
-			return false
-		case <-time.After(time.Second):
-		}
 	}
+	return false
 }
 
-func (a *agreement) deliver(messages []*raftpb.Message) {
-	byMember := map[uint64][]*raftpb.Message{}
-	for _, message := range messages {
-		byMember[message.GetTo()] = append(byMember[message.GetTo()], message)
-	}
-	for to, batch := range byMember {
-		a.send(to, batch)
-	}
-}
-
-func (a *agreement) apply(ready raft.Ready) {
-	if raft.IsEmptySnap(ready.Snapshot) && len(ready.CommittedEntries) == 0 {
-		return
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if !raft.IsEmptySnap(ready.Snapshot) {
-		if loaded, err := journal.Load(ready.Snapshot.GetData()); err == nil {
-			a.journal = loaded
-		}
-		a.members = ready.Snapshot.GetMetadata().GetConfState()
-	}
-	for _, entry := range ready.CommittedEntries {
-		a.applyEntry(entry)
-	}
-	close(a.changed)
-	a.changed = make(chan struct{})
-	a.compact()
-}
-
-func (a *agreement) applyEntry(entry *raftpb.Entry) {
-	if entry.GetType() == raftpb.EntryConfChange {
-		change := &raftpb.ConfChange{}
-		if err := proto.Unmarshal(entry.GetData(), change); err == nil {
-			a.members = a.member.Changed(time.Now(), change)
-		}
-		return
-	}
-	if len(entry.GetData()) == 0 {
-		return // the empty entry that begins a leader's term
-	}
-	var sealed envelope
-	if err := json.Unmarshal(entry.GetData(), &sealed); err != nil {
-		return // written by a newer release; ignored
-	}
-	op, err := a.journal.Apply(entry.GetIndex(), sealed.Entry)
-	if waiter := a.waiting[sealed.Mark]; waiter != nil {
-		waiter <- applied{op, err}
-		delete(a.waiting, sealed.Mark)
-	}
-}
-
-// compact replaces old entries by a snapshot once there are enough of them.
-func (a *agreement) compact() {
-	first, err := a.store.FirstIndex()
-	if err != nil || a.journal.Index < first+a.keep {
-		return
-	}
-	if state, err := a.journal.Save(); err == nil {
-		// if it fails, the entries remain and the next entry tries again
-		_ = a.store.Compact(a.journal.Index, a.members, state)
-	}
-}
-
-// unsent tells the member that messages did not reach a peer.
-func (a *agreement) unsent(ctx context.Context, to uint64, messages []*raftpb.Message) {
-	snapshot := slices.ContainsFunc(messages, func(m *raftpb.Message) bool { return m.GetType() == raftpb.MsgSnap })
-	select {
-	case a.calls <- func(time.Time) { a.member.Unsent(to, snapshot) }:
-	case <-ctx.Done():
-	}
-}
-
-func (a *agreement) publish(now time.Time) {
-	a.lost.Store(a.member.Lost())
-	until := a.member.Until(now)
-	if until.IsZero() {
+// publish tells other goroutines who leads, and wakes them if that or the journal has changed.
+func (a *agreement) publish(changed bool) {
+	if until := a.machine.Until(time.Now()); until.IsZero() {
 		a.until.Store(0)
 	} else {
 		a.until.Store(int64(until.Sub(a.start)))
 	}
-	if leader := a.member.Leader(); a.leader.Swap(leader) != leader {
-		a.mu.Lock()
+	if leader := a.machine.Leader(); a.leader.Swap(leader) != leader || changed {
 		close(a.changed)
 		a.changed = make(chan struct{})
-		a.mu.Unlock()
+	}
+}
+
+// call runs a function that changes the machine in the event loop, and returns its error.
+func (a *agreement) call(ctx context.Context, change func(now time.Time) error) error {
+	done := make(chan error, 1)
+	select {
+	case a.calls <- func(now time.Time) { done <- change(now) }:
+		return <-done
+	case <-ctx.Done():
+		return errNoMajority
 	}
 }
 
 // leads reports whether this controller may act now.
 func (a *agreement) leads() bool { return int64(time.Since(a.start)) < a.until.Load() }
 
+// expect returns a mark for a proposal, and where its result arrives until forget is called.
+func (a *agreement) expect() (mark uint64, result <-chan consensus.Result, forget func()) {
+	mark, waiter := rand.Uint64(), make(chan consensus.Result, 1)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.waiting[mark] = waiter; a.failure != nil {
+		waiter <- consensus.Result{Err: fmt.Errorf("the journal cannot be written: %w", a.failure)}
+		delete(a.waiting, mark)
+	}
+	return mark, waiter, func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		delete(a.waiting, mark)
+	}
+}
+
 // commit proposes an entry and waits until it is applied here.
 func (a *agreement) commit(ctx context.Context, entry journal.Entry) (*journal.Operation, error) {
 	if entry.Time.IsZero() {
 		entry.Time = time.Now().UTC()
 	}
-	mark := rand.Uint64()
-	data, err := json.Marshal(envelope{Mark: mark, Entry: entry})
-	if err != nil {
-		return nil, err
-	}
-	waiter := make(chan applied, 1)
-	a.mu.Lock()
-	failure := a.failure
-	a.waiting[mark] = waiter
-	a.mu.Unlock()
-	defer func() {
-		a.mu.Lock()
-		delete(a.waiting, mark)
-		a.mu.Unlock()
-	}()
-	if failure != nil {
-		return nil, fmt.Errorf("the journal cannot be written: %w", failure)
-	}
+	mark, applied, forget := a.expect()
+	defer forget()
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
-	refused := make(chan error, 1)
-	propose := func(time.Time) {
-		if err := a.member.Propose(data); err != nil {
-			refused <- errors.New("the controllers have no leader at the moment: nothing was changed")
+	if len(applied) == 0 {
+		if err := a.call(ctx, func(time.Time) error { return a.machine.Propose(mark, entry) }); err != nil {
+			return nil, err
 		}
 	}
 	select {
-	case a.calls <- propose:
+	case result := <-applied:
+		return result.Operation, result.Err
 	case <-ctx.Done():
 		return nil, errNoMajority
 	}
-	select {
-	case result := <-waiter:
-		return result.op, result.err
-	case err := <-refused:
-		return nil, err
-	case <-ctx.Done():
-		return nil, errNoMajority
+}
+
+// change adds or removes a member, and waits until that is applied here.
+func (a *agreement) change(ctx context.Context, change consensus.Change) error {
+	const again = 300 * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
+	defer cancel()
+	for done := false; ; {
+		mark, applied, forget := a.expect()
+		defer forget()
+		change.Mark = mark
+		err := a.call(ctx, func(now time.Time) (err error) {
+			done, err = a.machine.Change(now, change)
+			return err
+		})
+		if done || err != nil && !errors.Is(err, consensus.ErrNoLeader) {
+			return err
+		}
+		select {
+		case result := <-applied:
+			if result.Err != nil {
+				return result.Err
+			}
+		case <-time.After(again):
+		case <-ctx.Done():
+			return errNoMajority
+		}
 	}
+}
+
+// problems lists why this controller cannot take writes.
+func (a *agreement) problems() (all []string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err := a.machine.Problem(time.Now()); err != nil {
+		all = append(all, err.Error())
+	}
+	if a.failure != nil {
+		all = append(all, "the journal cannot be written: "+a.failure.Error())
+	}
+	return all
+}
+
+// members lists the voters, then the learners.
+func (a *agreement) members() []consensus.Member {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.machine.Members(time.Now())
 }
 
 // operation returns the current state of an operation, or nil.
 func (a *agreement) operation(id string) *journal.Operation {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.journal.Operations[id]
+	return a.machine.Journal().Operations[id]
 }
 
 // operations returns all operations, oldest first, and a channel that is closed at the next change.
 func (a *agreement) operations() ([]*journal.Operation, <-chan struct{}) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	all := make([]*journal.Operation, 0, len(a.journal.Order))
-	for _, id := range a.journal.Order {
-		all = append(all, a.journal.Operations[id])
+	j := a.machine.Journal()
+	all := make([]*journal.Operation, 0, len(j.Order))
+	for _, id := range j.Order {
+		all = append(all, j.Operations[id])
 	}
 	return all, a.changed
 }
@@ -300,7 +266,7 @@ func (a *agreement) operations() ([]*journal.Operation, <-chan struct{}) {
 func (a *agreement) read(use func(*journal.Journal)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	use(a.journal)
+	use(a.machine.Journal())
 }
 
 func memberID(id string) (uint64, error) {

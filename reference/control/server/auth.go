@@ -103,19 +103,25 @@ func actor(ctx context.Context) string {
 // open lists the paths that need no token, because they reveal nothing about the cluster.
 var open = map[string]bool{"/": true, "/healthz": true, "/readyz": true, "/openapi.json": true}
 
+// sameOrigin recognizes requests that a browser sends for a page of another site.
+var sameOrigin = http.NewCrossOriginProtection()
+
+const (
+	foreignOrigin = "web pages of other origins may not change anything here"
+	foreignHost   = "without tokens, this controller only accepts requests to localhost, not to the host name " +
+		"in this request"
+)
+
 // guard authenticates requests. Without tokens it only accepts requests addressed to this machine by name: this stops
 // DNS rebinding, where a foreign page points its own name here.
 func guard(tokens Tokens, certificates bool, next http.Handler) http.Handler {
-	sameOrigin := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		role := Change
 		if len(tokens) > 0 || certificates {
 			role = cmp.Or(tokens.role(r), certified(r))
 		} else if !isOurName(r.Host) {
-			writeProblem(w, http.StatusForbidden,
-				"without tokens, this controller only accepts requests to localhost, not to the host name in this "+
-					"request")
+			writeProblem(w, http.StatusForbidden, foreignHost)
 			return
 		}
 		reads := r.Method == http.MethodGet || r.Method == http.MethodHead
@@ -130,7 +136,7 @@ func guard(tokens Tokens, certificates bool, next http.Handler) http.Handler {
 			return
 		}
 		if err := sameOrigin.Check(r); err != nil {
-			writeProblem(w, http.StatusForbidden, "web pages of other origins may not change anything here")
+			writeProblem(w, http.StatusForbidden, foreignOrigin)
 			return
 		}
 		// curl -d sends this type

@@ -1,20 +1,17 @@
 package server
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 )
 
 // Member is a controller in answers.
@@ -24,6 +21,7 @@ type Member struct {
 	Raft    string `json:"raft,omitempty" doc:"Address for other controllers"`
 	Leader  bool   `json:"leader"`
 	Joins   bool   `json:"joins,omitempty" doc:"Added, but without a vote yet: it was not started with --join, or the others cannot reach it"`
+	Trouble string `json:"trouble,omitempty" doc:"Why messages of the controller that answers do not reach it"`
 }
 
 // Newcomer is a controller to be added.
@@ -53,7 +51,7 @@ func (c *Controller) controllersAPI(api huma.API) {
 		if slices.ContainsFunc(c.members(), func(m Member) bool { return m.ID == in.Body.ID }) {
 			return nil, newProblem(http.StatusConflict, "there is a controller "+in.Body.ID+" already")
 		}
-		return c.change(ctx, journal.Controller{ID: in.Body.ID, Raft: in.Body.Address})
+		return c.change(ctx, in.Body.ID, consensus.Change{Raft: in.Body.Address})
 	})
 	huma.Register(api, huma.Operation{
 		Method: http.MethodDelete, Path: "/controllers/{id}", OperationID: "delete-controllers-id",
@@ -69,77 +67,30 @@ func (c *Controller) controllersAPI(api huma.API) {
 		if !slices.ContainsFunc(members, func(m Member) bool { return m.ID != in.ID && !m.Joins }) {
 			return nil, newProblem(http.StatusConflict, "this is the only controller")
 		}
-		return c.change(ctx, journal.Controller{ID: in.ID, Gone: true})
+		return c.change(ctx, in.ID, consensus.Change{Remove: true})
 	})
 }
 
 // members lists all controllers, with their addresses as far as they are known.
 func (c *Controller) members() []Member {
-	leader := strconv.FormatUint(c.agreement.leader.Load(), 10)
 	all := []Member{}
-	voters, comers := c.agreement.membership()
-	for _, id := range append(voters, comers...) {
-		known := c.peers.known(id)
+	for _, m := range c.agreement.members() {
 		all = append(all,
-			Member{ID: id, Address: cmp.Or(c.peers.api(id), known.Address), Raft: known.Raft, Leader: id == leader,
-				Joins: slices.Contains(comers, id)})
+			Member{ID: m.ID, Address: m.Address, Raft: m.Raft, Leader: m.Leader, Joins: m.Learner, Trouble: m.Trouble})
 	}
 	return all
 }
 
-// change records a new or removed controller in the journal, then changes the Raft members.
-func (c *Controller) change(ctx context.Context, controller journal.Controller) (*Body[[]Member], error) {
-	if _, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Controller: &controller}); err != nil {
-		return nil, problemOf(err)
-	}
-	id, err := memberID(controller.ID)
-	if err != nil {
+// change adds a controller with a Raft address, or removes one.
+func (c *Controller) change(ctx context.Context, id string, change consensus.Change) (_ *Body[[]Member], err error) {
+	if change.ID, err = memberID(id); err != nil {
 		return nil, newProblem(http.StatusUnprocessableEntity, err.Error())
 	}
-	if err := c.agreement.change(ctx, id, !controller.Gone); err != nil {
+	change.By = actor(ctx)
+	if err := c.agreement.change(ctx, change); err != nil {
 		return nil, problemOf(err)
 	}
 	return &Body[[]Member]{c.members()}, nil
-}
-
-// change adds or removes a Raft member and waits until that is committed.
-func (a *agreement) change(ctx context.Context, id uint64, add bool) error {
-	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
-	defer cancel()
-	for {
-		_, changed := a.operations()
-		if voters, comers := a.membership(); slices.Contains(append(voters, comers...),
-			strconv.FormatUint(id, 10)) == add {
-			return nil
-		}
-		proposed := make(chan error, 1)
-		select {
-		case a.calls <- func(time.Time) { proposed <- a.member.Change(id, add) }:
-		case <-ctx.Done():
-			return errNoMajority
-		}
-		if err := <-proposed; err != nil {
-			return errors.New("the controllers have no leader at the moment")
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return errNoMajority
-		}
-	}
-}
-
-// membership lists the ids of the voting members, and of the learners.
-func (a *agreement) membership() (voters, comers []string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, voter := range a.members.GetVoters() {
-		voters = append(voters, strconv.FormatUint(voter, 10))
-	}
-	for _, learner := range a.members.GetLearners() {
-		comers = append(comers, strconv.FormatUint(learner, 10))
-	}
-	return voters, comers
 }
 
 // health registers the endpoints for liveness and readiness.
@@ -160,19 +111,7 @@ func (c *Controller) health(mux *http.ServeMux) {
 
 // problems lists what keeps this controller from being ready.
 func (c *Controller) problems() []string {
-	var problems []string
-	if err := c.peers.failure(); err != nil {
-		problems = append(problems, err.Error())
-	} else if c.agreement.lost.Load() {
-		problems = append(problems, errForgotten.Error())
-	} else if c.agreement.leader.Load() == 0 {
-		problems = append(problems, "the controllers have no leader")
-	}
-	c.agreement.mu.Lock()
-	if err := c.agreement.failure; err != nil {
-		problems = append(problems, "the journal cannot be written: "+err.Error())
-	}
-	c.agreement.mu.Unlock()
+	problems := c.agreement.problems()
 	if len(c.nodes.last().Views) == 0 {
 		problems = append(problems, "no node of the cluster answers")
 	}

@@ -2,213 +2,205 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
+	"net"
 	"net/http"
+	"net/url"
+	"os"
 	"strconv"
-	"sync"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 )
 
 const (
-	messagesPath = "/raft"
-	fromHeader   = "Controller-From"        // id of the sender
-	apiHeader    = "Controller-From-Api"    // address of the sender's API
-	folderHeader = "Controller-From-Folder" // id of the sender's data folder
-	wantedHeader = "Controller-To-Folder"   // id of the data folder that the receiver should have
-	peerTimeout  = 5 * time.Second
-	mostMessages = 64 << 20 // bytes of one request; a snapshot is the largest message
+	messagesPath  = "/raft"
+	fromHeader    = "Controller-From"        // id of the sender
+	apiHeader     = "Controller-From-Api"    // address of the sender's API
+	raftHeader    = "Controller-From-Raft"   // its address for other controllers
+	folderHeader  = "Controller-From-Folder" // id of the sender's data folder
+	wantedHeader  = "Controller-To-Folder"   // id of the data folder that the receiver should have
+	learnerHeader = "Controller-To-Learner"  // "true" while the receiver has no vote
+	peerTimeout   = 5 * time.Second
+	mostMessages  = 64 << 20 // bytes of one request; a snapshot is the largest message
 )
 
-// errForgotten is why a controller with another data folder than the group knows takes no part.
-var errForgotten = errors.New(
-	"the group knows this controller with another folder, which has the record of its votes: restore that folder, or " +
-		"remove this controller (DELETE /controllers/ID) and add it with a new number (POST /controllers)")
-
-// peers carries messages between controllers.
+// peers carries packets between controllers.
 type peers struct {
-	id        string
-	folder    string
-	addresses map[string]string // from the command line; those in the journal are newer
+	address   string // this controller's, as the others know it
 	tokens    Tokens
 	secret    string
 	http      *http.Client
 	scheme    string
 	certified bool // TLS has verified that the sender is a controller
+	log       *slog.Logger
 	agreement *agreement
-
-	mu        sync.Mutex
-	apis      map[string]string // API addresses by id, as each controller reports its own
-	queues    map[uint64]chan []*raftpb.Message
-	forgotten error
+	queues    map[uint64]chan consensus.Packet // used by the agreement's event loop only
 }
 
-func newPeers(config Config, folder string) *peers {
+func newPeers(config Config) *peers {
 	way := &http.Transport{MaxIdleConnsPerHost: 2, IdleConnTimeout: time.Minute}
 	scheme := "http"
 	if config.TLS != nil {
 		scheme, way.TLSClientConfig = "https", config.TLS.calling()
 	}
 	return &peers{
-		id: config.ID, folder: folder, addresses: config.Peers, tokens: config.Tokens, secret: config.Secret,
-		scheme: scheme, certified: config.takesCertificates(),
-		http: &http.Client{Timeout: peerTimeout, Transport: way}, queues: map[uint64]chan []*raftpb.Message{},
-		apis: map[string]string{config.ID: config.publicAddress()},
+		address: config.Peers[config.ID], tokens: config.Tokens, secret: config.Secret, scheme: scheme,
+		certified: config.takesCertificates(), log: cmp.Or(config.Log, slog.Default()),
+		http: &http.Client{Timeout: peerTimeout, Transport: way}, queues: map[uint64]chan consensus.Packet{},
 	}
 }
 
-// send passes messages to the goroutine of a peer. It drops what a slow peer cannot take; Raft sends that again.
-func (p *peers) send(ctx context.Context, to uint64, messages []*raftpb.Message) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	queue := p.queues[to]
+// send passes a packet to the goroutine of its receiver, unless that is too far behind.
+func (p *peers) send(ctx context.Context, packet consensus.Packet) error {
+	queue := p.queues[packet.To()]
 	if queue == nil {
-		queue = make(chan []*raftpb.Message, 256)
-		p.queues[to] = queue
-		go p.deliver(ctx, to, queue)
+		queue = make(chan consensus.Packet, 256)
+		p.queues[packet.To()] = queue
+		go p.deliver(ctx, queue)
 	}
 	select {
-	case queue <- messages:
+	case queue <- packet:
+		return nil
 	default:
+		return errTimeout
 	}
 }
 
-func (p *peers) deliver(ctx context.Context, to uint64, queue <-chan []*raftpb.Message) {
+var errTimeout = errors.New("it does not answer in time")
+
+// deliver sends what is in a queue, in one request as far as it has piled up, and reports the results.
+func (p *peers) deliver(ctx context.Context, queue <-chan consensus.Packet) {
 	for {
+		var packet consensus.Packet
 		select {
 		case <-ctx.Done():
 			return
-		case messages := <-queue:
-			for more := true; more; {
-				select {
-				case further := <-queue:
-					messages = append(messages, further...)
-				default:
-					more = false
-				}
-			}
-			if err := p.post(ctx, to, messages); err != nil && ctx.Err() == nil {
-				p.agreement.unsent(ctx, to, messages)
-			}
+		case packet = <-queue:
+		}
+		for range len(queue) {
+			earlier := packet.Messages
+			packet = <-queue
+			packet.Messages = append(earlier, packet.Messages...)
+		}
+		failure, news := p.post(ctx, packet), false
+		_ = p.agreement.call(ctx, func(now time.Time) error { // fails if the controller is stopping
+			news = ctx.Err() == nil && p.agreement.machine.Delivered(now, packet, failure)
+			return nil
+		})
+		if news && failure != nil {
+			p.log.Warn("cannot reach a controller", "id", packet.To(), "address", packet.Address, "error", failure)
+		} else if news {
+			p.log.Info("reached a controller", "id", packet.To(), "address", packet.Address)
 		}
 	}
 }
 
-// known is the journal's record of a controller, with the address of the command line if the journal has none.
-func (p *peers) known(id string) journal.Controller {
-	var known journal.Controller
-	p.agreement.read(func(j *journal.Journal) { known = j.Controllers[id] })
-	if known.Raft == "" {
-		known.Raft = p.addresses[id]
-	}
-	return known
-}
-
-// api is the API address of a controller. That of a new leader is known from its messages before it is in the journal.
-func (p *peers) api(id string) string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.apis[id]
-}
-
-func (p *peers) post(ctx context.Context, to uint64, messages []*raftpb.Message) error {
+func (p *peers) post(ctx context.Context, packet consensus.Packet) error {
 	var body []byte
-	for _, message := range messages {
+	for _, message := range packet.Messages {
 		data, err := proto.Marshal(message)
 		if err != nil {
 			return err
 		}
 		body = append(binary.BigEndian.AppendUint32(body, uint32(len(data))), data...)
 	}
-	known := p.known(strconv.FormatUint(to, 10))
-	if known.Raft == "" {
-		return fmt.Errorf("controller %d has no address", to)
+	if packet.Address == "" {
+		return errors.New("its address is unknown: add it to --peers")
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.scheme+"://"+known.Raft+messagesPath,
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.scheme+"://"+packet.Address+messagesPath,
 		bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
-	request.Header.Set(fromHeader, p.id)
-	request.Header.Set(apiHeader, p.api(p.id))
-	request.Header.Set(folderHeader, p.folder)
-	request.Header.Set(wantedHeader, known.Folder)
+	request.Header.Set(fromHeader, packet.Sender.ID)
+	request.Header.Set(apiHeader, packet.Sender.Address)
+	request.Header.Set(raftHeader, packet.Sender.Raft)
+	request.Header.Set(folderHeader, packet.Sender.Folder)
+	request.Header.Set(wantedHeader, packet.Folder)
+	request.Header.Set(learnerHeader, strconv.FormatBool(packet.Learner))
 	if p.secret != "" {
 		request.Header.Set("Authorization", "Bearer "+p.secret)
 	}
 	response, err := p.http.Do(request)
 	if err != nil {
-		return err
+		return causeOf(err)
 	}
 	defer response.Body.Close()
-	if response.StatusCode == http.StatusGone {
-		p.forget(errForgotten)
+	if response.StatusCode == http.StatusNoContent {
+		return nil
 	}
-	if response.StatusCode != http.StatusNoContent {
-		return fmt.Errorf("controller %d answers %s", to, response.Status)
-	}
-	return nil
+	const mostText = 1024
+	text, _ := io.ReadAll(io.LimitReader(response.Body, mostText)) // the status says enough without it
+	problem := struct{ Detail string }{string(bytes.TrimSpace(text))}
+	_ = json.Unmarshal(text, &problem) // a TLS port answers in plain text
+	return fmt.Errorf("it answers %s: %w", response.Status,
+		&journal.Refusal{Status: response.StatusCode, Reason: problem.Detail})
 }
 
-// forget notes why this controller may not take part.
-func (p *peers) forget(reason error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.forgotten = reason
-}
-
-// failure is why this controller does not take part, or nil.
-func (p *peers) failure() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.forgotten
+// causeOf leaves out the URL and the local port, so that the same failure has the same text.
+func causeOf(err error) error {
+	if os.IsTimeout(err) {
+		return errTimeout
+	}
+	if request := (*url.Error)(nil); errors.As(err, &request) {
+		err = request.Err
+	}
+	if network := (*net.OpError)(nil); errors.As(err, &network) {
+		err = network.Err
+	}
+	return err
 }
 
 // ServeHTTP receives messages of other controllers.
 func (p *peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if (len(p.tokens) > 0 || p.certified) && p.tokens.role(r) != Change && certified(r) != Change {
+	switch guarded := len(p.tokens) > 0 || p.certified; {
+	case guarded && p.tokens.role(r) != Change && certified(r) != Change:
 		writeProblem(w, http.StatusUnauthorized, "this address is for controllers that know the group's token")
-		return
-	}
-	if r.Method != http.MethodPost || r.URL.Path != messagesPath {
+	case !guarded && !isOurName(r.Host) && r.Host != p.address:
+		writeProblem(w, http.StatusForbidden, foreignHost)
+	case sameOrigin.Check(r) != nil:
+		writeProblem(w, http.StatusForbidden, foreignOrigin)
+	case r.Method != http.MethodPost || r.URL.Path != messagesPath:
 		writeProblem(w, http.StatusNotFound, "this address is for other controllers; the API is at --listen")
-		return
+	default:
+		p.receive(w, r)
 	}
-	if wanted := r.Header.Get(wantedHeader); wanted != "" && wanted != p.folder {
-		p.forget(errForgotten)
-		writeProblem(w, http.StatusConflict, errForgotten.Error())
-		return
+}
+
+func (p *peers) receive(w http.ResponseWriter, r *http.Request) {
+	packet := consensus.Packet{
+		Sender: journal.Controller{ID: r.Header.Get(fromHeader), Address: r.Header.Get(apiHeader),
+			Raft: r.Header.Get(raftHeader), Folder: r.Header.Get(folderHeader)},
+		Folder: r.Header.Get(wantedHeader), Learner: r.Header.Get(learnerHeader) == "true",
 	}
-	if known := p.known(r.Header.Get(fromHeader)); known.Folder != "" && known.Folder != r.Header.Get(folderHeader) {
-		writeProblem(w, http.StatusGone, errForgotten.Error())
-		return
+	var err error
+	if packet.From, err = memberID(packet.Sender.ID); err == nil {
+		packet.Messages, err = readMessages(http.MaxBytesReader(w, r.Body, mostMessages))
 	}
-	messages, err := readMessages(http.MaxBytesReader(w, r.Body, mostMessages))
 	if err != nil {
 		writeProblem(w, http.StatusBadRequest, err.Error())
 		return
 	}
-	if api := r.Header.Get(apiHeader); api != "" {
-		p.mu.Lock()
-		p.apis[r.Header.Get(fromHeader)] = api
-		p.mu.Unlock()
+	err = p.agreement.call(r.Context(), func(now time.Time) error { return p.agreement.machine.Receive(now, packet) })
+	if refusal := (*journal.Refusal)(nil); errors.As(err, &refusal) {
+		writeProblem(w, refusal.Status, refusal.Reason)
+	} else if err != nil {
+		writeProblem(w, http.StatusServiceUnavailable, "this controller is stopping")
+	} else {
+		w.WriteHeader(http.StatusNoContent)
 	}
-	for _, message := range messages {
-		select {
-		case p.agreement.inbox <- message:
-		case <-r.Context().Done():
-			return
-		}
-	}
-	w.WriteHeader(http.StatusNoContent)
 }
 
 // readMessages reads length-prefixed messages.
@@ -231,23 +223,4 @@ func readMessages(body io.Reader) ([]*raftpb.Message, error) {
 		data = data[4+length:]
 	}
 	return messages, nil
-}
-
-// introduce records this controller's addresses and data folder in the journal, once there is a leader.
-func (c *Controller) introduce(ctx context.Context) {
-	own := journal.Controller{ID: c.config.ID, Address: c.config.publicAddress(), Raft: c.config.Peers[c.config.ID],
-		Folder: c.store.Folder}
-	for {
-		if c.peers.known(own.ID) == own {
-			return
-		}
-		if c.peers.failure() == nil {
-			_, _ = c.agreement.commit(ctx, journal.Entry{Controller: &own}) // retried at the next turn
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(time.Second):
-		}
-	}
 }

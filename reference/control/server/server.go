@@ -17,8 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/raft/v3/raftpb"
-
+	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/store"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
@@ -65,13 +64,9 @@ type Controller struct {
 
 // Run runs a controller until the context ends. It calls ready once it listens.
 func Run(ctx context.Context, config Config, ready func(address string)) error {
-	id, members, err := config.members()
-	if err != nil {
-		return err
-	}
 	listener, err := net.Listen("tcp", config.Listen)
 	if err != nil {
-		return fmt.Errorf("the API cannot listen: %w", err)
+		return fmt.Errorf("cannot listen on the API address: %w", err)
 	}
 	defer listener.Close()
 	var others net.Listener
@@ -92,12 +87,12 @@ func Run(ctx context.Context, config Config, ready func(address string)) error {
 
 	config.Listen = listener.Addr().String()
 	c := &Controller{config: config, store: kept, nodes: newNodes(config.Seeds, config.Login),
-		peers: newPeers(config, kept.Folder)}
+		peers: newPeers(config)}
 	defer c.nodes.close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	send := func(to uint64, messages []*raftpb.Message) { c.peers.send(ctx, to, messages) }
-	if c.agreement, err = newAgreement(kept, id, members, send); err != nil {
+	send := func(packet consensus.Packet) error { return c.peers.send(ctx, packet) }
+	if c.agreement, err = newAgreement(kept, &config, send); err != nil {
 		return err
 	}
 	c.peers.agreement = c.agreement
@@ -106,11 +101,15 @@ func Run(ctx context.Context, config Config, ready func(address string)) error {
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer cancel()
-	for _, task := range []func(context.Context){c.agreement.run, c.observe, c.runner.run, c.introduce, c.found,
-		c.announce} {
+	for _, task := range []func(context.Context){c.observe, c.runner.run, c.found, c.announce} {
 		all.Go(func() { task(ctx) })
 	}
-	failed := make(chan error, 2)
+	failed := make(chan error, 3)
+	all.Go(func() {
+		if err := c.agreement.run(ctx); ctx.Err() == nil {
+			failed <- err
+		}
+	})
 	for i, service := range []struct {
 		at      net.Listener
 		handler http.Handler
@@ -191,7 +190,7 @@ func (c *Controller) observe(ctx context.Context) {
 			now = err.Error()
 		}
 		if now != failure {
-			c.config.Log.Warn("looking at the cluster", "trouble", now)
+			c.config.Log.Warn("querying the cluster", "trouble", now)
 			failure = now
 		}
 		pause := time.Second + time.Duration(len(seen.Nodes))*40*time.Millisecond

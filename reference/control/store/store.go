@@ -114,7 +114,8 @@ func (s *Store) Save(ready raft.Ready) error {
 	}
 	err := s.file.Update(func(tx *bbolt.Tx) error {
 		if !raft.IsEmptySnap(ready.Snapshot) {
-			if err := putSnapshot(tx, ready.Snapshot); err != nil {
+			// it replaces the whole log: later entries are from another leader
+			if err := putSnapshot(tx, ready.Snapshot, math.MaxUint64); err != nil {
 				return err
 			}
 		}
@@ -171,12 +172,12 @@ func put(tx *bbolt.Tx, name []byte, message proto.Message) error {
 	return tx.Bucket(facts).Put(name, data)
 }
 
-// putSnapshot writes a snapshot and drops the entries that it contains.
-func putSnapshot(tx *bbolt.Tx, saved *raftpb.Snapshot) error {
+// putSnapshot writes a snapshot and drops the entries up to last.
+func putSnapshot(tx *bbolt.Tx, saved *raftpb.Snapshot, last uint64) error {
 	if err := put(tx, snapshot, saved); err != nil {
 		return err
 	}
-	return remove(tx.Bucket(entries), 0, saved.GetMetadata().GetIndex())
+	return remove(tx.Bucket(entries), 0, last)
 }
 
 // remove deletes entries. It seeks again for each, since a bbolt cursor may lose its place after a deletion.
@@ -195,11 +196,17 @@ func remove(log *bbolt.Bucket, first, last uint64) error {
 
 // Compact replaces the entries up to an index by a snapshot of the state there.
 func (s *Store) Compact(index uint64, members *raftpb.ConfState, state []byte) error {
-	saved, err := s.CreateSnapshot(index, members, state)
+	term, err := s.Term(index)
 	if err != nil {
 		return err
 	}
-	if err := s.file.Update(func(tx *bbolt.Tx) error { return putSnapshot(tx, saved) }); err != nil {
+	saved := &raftpb.Snapshot{Data: state,
+		Metadata: &raftpb.SnapshotMetadata{Index: &index, Term: &term, ConfState: members}}
+	// the file first, so that a call that fails can be repeated
+	if err := s.file.Update(func(tx *bbolt.Tx) error { return putSnapshot(tx, saved, index) }); err != nil {
+		return err
+	}
+	if _, err := s.CreateSnapshot(index, members, state); err != nil {
 		return err
 	}
 	return s.MemoryStorage.Compact(index)

@@ -86,6 +86,23 @@ func TestReopen(t *testing.T) {
 	s.Close()
 }
 
+// TestReceivedSnapshotReplacesLog gives a follower a snapshot from the middle of its entries, which are of an old term.
+func TestReceivedSnapshotReplacesLog(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir)
+	index, term := uint64(6), uint64(2)
+	for _, ready := range []raft.Ready{{Entries: entriesFrom(1, 10, 1)}, {Snapshot: &raftpb.Snapshot{
+		Metadata: &raftpb.SnapshotMetadata{Index: &index, Term: &term, ConfState: &raftpb.ConfState{}}}}} {
+		if err := s.Save(ready); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.Close()
+	s = open(t, dir)
+	defer s.Close()
+	expect(t, s, 7, 6, 2)
+}
+
 func TestStoreIsLocked(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)

@@ -1,0 +1,60 @@
+package control_test
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"reflect"
+	"testing"
+)
+
+// TestReleasedJournalOpens starts a controller with a journal of commit b9717208, and expects the answers that this
+// commit gave. The journal has a snapshot with a move, a plan and a second controller, and later entries with the
+// removal of that controller, two operations and a plan. Its free pages were dropped with bbolt's Compact.
+func TestReleasedJournalOpens(t *testing.T) {
+	t.Parallel()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	packed, err := os.Open("testdata/released-journal.db.gz")
+	check(err)
+	defer packed.Close()
+	unpacked, err := gzip.NewReader(packed)
+	check(err)
+	file, err := io.ReadAll(unpacked)
+	check(err)
+	dir := t.TempDir()
+	check(os.WriteFile(filepath.Join(dir, "journal.db"), file, 0o600))
+	text, err := os.ReadFile("testdata/released-answers.json")
+	check(err)
+	var answers map[string][]map[string]any
+	check(json.Unmarshal(text, &answers))
+
+	c := newController(t, forward(t, func() string { return "" }), "--dir", dir)
+	c.launch()
+	c.must(http.MethodPost, "/operations/op-5067/cancel", "", nil) // it takes writes, and has applied the old ones
+	for path, want := range answers {
+		var got []map[string]any
+		if c.must(http.MethodGet, path, "", &got); len(got) < len(want) {
+			t.Fatalf("%s has %d entries, and had %d", path, len(got), len(want))
+		}
+		for i := range want {
+			for field, value := range want[i] {
+				goesOn := want[i]["state"] == "holding" && field != "id" && field != "moves" && field != "keys_migrated"
+				if !goesOn && !reflect.DeepEqual(got[i][field], value) {
+					t.Errorf("%s, entry %d: %s is %v, and was %v", path, i, field, got[i][field], value)
+				}
+			}
+		}
+	}
+	var members []struct{ ID string }
+	if c.must(http.MethodGet, "/controllers", "", &members); len(members) != 1 {
+		t.Errorf("the controllers are %v", members)
+	}
+}
