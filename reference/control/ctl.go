@@ -135,13 +135,31 @@ func (c *client) nodesCommand() *cobra.Command {
 			return errNoNode
 		}
 		table := tabwriter.NewWriter(c.out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(table, "ADDRESS\tROLE\tSTATE\tSLOTS\tKEYS\tID")
+		fmt.Fprintln(table, "ADDRESS\tROLE\tSTATE\tSLOTS\tKEYS\tMEMORY\tOPS/S\tLAG\tID")
 		for _, node := range nodes {
-			fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%s\n", node.Address, node.Role, node.State, node.SlotCount,
-				node.Keys, node.ID)
+			fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%.1f MB\t%d\t%s\t%s\n", node.Address, node.Role, stateOf(node),
+				node.SlotCount, node.Keys, float64(node.Memory)/(1<<20), node.Commands, lagOf(node), node.ID)
 		}
 		return table.Flush()
 	})
+}
+
+// stateOf is the state of a node as others see it or, if that is ok, as it reports it.
+func stateOf(node server.Node) string {
+	if node.State == "ok" && node.ClusterState != "" {
+		return printable(node.ClusterState)
+	}
+	return node.State
+}
+
+func lagOf(node server.Node) string {
+	switch {
+	case node.Lag == nil:
+		return "-"
+	case node.LinkUp != nil && !*node.LinkUp:
+		return "no link"
+	}
+	return fmt.Sprintf("%d B", *node.Lag)
 }
 
 func (c *client) moveCommand() *cobra.Command {

@@ -11,7 +11,7 @@ import (
 
 // Info is the answer of GET /cluster/info.
 type Info struct {
-	State           string   `json:"state" enum:"ok,fail,unknown" doc:"ok if the owners of all slots are reachable; unknown if no node is reachable"`
+	State           string   `json:"state" enum:"ok,fail,unknown" doc:"ok if the owners of all slots are reachable and report cluster_state ok; unknown if no node is reachable"`
 	Tag             string   `json:"tag" doc:"Version of the topology: nodes, roles and slot owners; also the ETag"`
 	Nodes           int      `json:"nodes"`
 	Primaries       int      `json:"primaries"`
@@ -59,7 +59,7 @@ func infoOf(c *topology.Cluster) Info {
 		counts = append(counts, slots.Count())
 		info.Keys += node.Stats.Keys
 		info.Memory += node.Stats.Memory
-		if !slots.Empty() && !node.Answers {
+		if !slots.Empty() && (!node.Answers || node.Stats.State != "ok") {
 			info.State = "fail"
 		}
 	}
@@ -106,6 +106,8 @@ type Node struct {
 	LinkUp    *bool    `json:"replication_link_up,omitempty"`
 	Version   string   `json:"version,omitempty"`
 	Flags     []string `json:"flags"`
+
+	ClusterState string `json:"cluster_state,omitempty" doc:"What the node reports: ok, fail, or loading"`
 }
 
 func nodeOf(c *topology.Cluster, member *topology.Member) Node {
@@ -116,6 +118,9 @@ func nodeOf(c *topology.Cluster, member *topology.Member) Node {
 		Epoch: member.Epoch, Keys: member.Stats.Keys, Memory: member.Stats.Memory,
 		MaxMemory: member.Stats.MaxMemory, Commands: member.Stats.Commands,
 		Version: member.Stats.Version, Flags: member.Flags,
+	}
+	if member.Answers {
+		node.ClusterState = member.Stats.State
 	}
 	switch {
 	case member.Failed():

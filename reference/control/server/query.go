@@ -128,7 +128,7 @@ func (n *nodes) merge(answers []topology.Answer) *topology.Cluster {
 func (n *nodes) askView(ctx context.Context, address string) topology.Answer {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	replies, err := n.send(ctx, address, [][]string{{"CLUSTER", "NODES"}, {"INFO"}})
+	replies, err := n.send(ctx, address, [][]string{{"CLUSTER", "NODES"}, {"INFO"}, {"CLUSTER", "INFO"}})
 	if err != nil {
 		return topology.Answer{Address: address, Trouble: fmt.Sprintf("%s does not answer: %v", address, err)}
 	}
@@ -139,5 +139,6 @@ func (n *nodes) askView(ctx context.Context, address string) topology.Answer {
 	if err != nil {
 		return topology.Answer{Address: address, Trouble: err.Error()}
 	}
-	return topology.Answer{Address: address, View: view, Stats: topology.ParseStats(replies[1].Text)}
+	stats := topology.ParseStats(replies[1].Text + "\n" + replies[2].Text)
+	return topology.Answer{Address: address, View: view, Stats: stats}
 }

@@ -1,13 +1,14 @@
 package topology
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 )
 
-// ParseStats reads an INFO reply. Missing fields are zero.
+// ParseStats reads the replies to INFO and CLUSTER INFO, in this order. Missing fields are zero.
 func ParseStats(info string) Stats {
 	var stats Stats
 	for line := range strings.Lines(info) {
@@ -33,6 +34,12 @@ func ParseStats(info string) Stats {
 			}
 		case "valkey_version":
 			stats.Version = "valkey " + value
+		case "loading":
+			if value == "1" {
+				stats.State = "loading"
+			}
+		case "cluster_state":
+			stats.State = cmp.Or(stats.State, value)
 		case "run_id":
 			stats.Run = value
 		case "server_name":
