@@ -98,28 +98,35 @@ func Merge(answers []Answer) *Cluster {
 	return c
 }
 
-// knownAnswers drops nodes that no other node knows, such as a removed one. If no node knows another, only the first
-// one remains.
+// knownAnswers drops nodes that no other node knows, such as a removed one. The last node of a cluster is such a node
+// too, so if the others know no slots, the first one that does remains; failing that, the first that answers.
 func knownAnswers(answers []Answer) []Answer {
 	known := map[string]bool{}
-	first := ""
+	var views []*View
 	for _, answer := range answers {
 		if answer.View == nil {
 			continue
 		}
-		if first == "" {
-			first = answer.View.Self
-		}
+		views = append(views, answer.View)
 		for i := range answer.View.Nodes {
 			if id := answer.View.Nodes[i].ID; id != answer.View.Self {
 				known[id] = true
 			}
 		}
 	}
-	if len(known) == 0 {
-		known[first] = true
+	for _, wanted := range []func(*View) bool{(*View).knowsSlots, func(*View) bool { return true }} {
+		if i := slices.IndexFunc(views, wanted); i >= 0 {
+			if !slices.ContainsFunc(views, func(v *View) bool { return known[v.Self] && wanted(v) }) {
+				known[views[i].Self] = true
+			}
+			break
+		}
 	}
 	return slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.View != nil && !known[a.View.Self] })
+}
+
+func (v *View) knowsSlots() bool {
+	return slices.ContainsFunc(v.Nodes, func(n Node) bool { return !n.Slots.Empty() })
 }
 
 func without(flags []string, flag string) []string {
