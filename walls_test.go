@@ -190,3 +190,62 @@ func listPackages(t *testing.T) []pkg {
 	}
 	return packages
 }
+
+// cleanFiles are the files below reference/ that have the rules of the cluster and nothing else.
+var cleanFiles = []string{
+	"cluster/*.go", "migration/*.go", "replication/*.go", "bus/*.go", "nodesconf/*.go", "slot/*.go",
+	"internal/engine/redirect*.go", "internal/engine/dispatch.go", "internal/engine/key_access.go",
+	"internal/engine/cluster*.go", "internal/engine/connection_cluster.go", "internal/engine/migrate.go",
+}
+
+// TestRulesHaveNoDefects: their deliberate errors are edits in defects.edits. A rule may pass a defect.Set on, but
+// names no defect, and uses nothing that a file defect*.go declares.
+func TestRulesHaveNoDefects(t *testing.T) {
+	allowed := []string{"Set", "Key"} // a visitor with a defect has a method Key, too
+	for _, pattern := range cleanFiles {
+		names, _ := filepath.Glob(filepath.Join("reference", pattern))
+		if len(names) == 0 {
+			t.Errorf("no file matches %s", pattern)
+		}
+		helpers := defectHelpers(t, filepath.Join("reference", filepath.Dir(pattern)))
+		for _, name := range names {
+			if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(filepath.Base(name), "defect") {
+				continue
+			}
+			ast.Inspect(parseFile(t, name), func(n ast.Node) bool {
+				if selector, ok := n.(*ast.SelectorExpr); ok {
+					from, _ := selector.X.(*ast.Ident)
+					used := selector.Sel.Name
+					if (from != nil && from.Name == "defect" || helpers[used]) && !slices.Contains(allowed, used) {
+						t.Errorf("%s uses %s: make it an edit in defects.edits", name, used)
+					}
+				}
+				return true
+			})
+		}
+	}
+}
+
+// defectHelpers returns the names of the functions in the hand-written files of deliberate errors in a folder.
+func defectHelpers(t *testing.T, dir string) map[string]bool {
+	helpers := map[string]bool{}
+	names, _ := filepath.Glob(filepath.Join(dir, "defect*.go"))
+	for _, name := range names {
+		if file := parseFile(t, name); !ast.IsGenerated(file) {
+			for _, declaration := range file.Decls {
+				if function, ok := declaration.(*ast.FuncDecl); ok {
+					helpers[function.Name.Name] = true
+				}
+			}
+		}
+	}
+	return helpers
+}
+
+func parseFile(t *testing.T, name string) *ast.File {
+	file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
+}

@@ -29,6 +29,9 @@ func TestLinesAreNarrow(t *testing.T) {
 		if err != nil {
 			return err
 		}
+		if strings.HasPrefix(string(text), "// Code generated ") {
+			return nil
+		}
 		whole := unbreakable(text)
 		for i, line := range strings.Split(string(text), "\n") {
 			if n := utf8.RuneCountInString(line) + 3*strings.Count(line, "\t"); n > columns && !whole[i+1] {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,8 +35,11 @@ func WriteDefects(w io.Writer, t *DefectTable) error {
 		len(t.Defects)-len(t.Uncaught()), text.Plural(len(t.Defects), "deliberate error"),
 		markdown(t.Believes()), markdown(t.Suite), t.Started.UTC().Format(time.DateOnly))
 	area := ""
-	for i := range t.Defects {
-		d := &t.Defects[i]
+	first := func(d DefectRow) int {
+		return slices.IndexFunc(t.Defects, func(other DefectRow) bool { return other.Area == d.Area })
+	}
+	byArea := func(a, b DefectRow) int { return first(a) - first(b) }
+	for _, d := range slices.SortedStableFunc(slices.Values(t.Defects), byArea) {
 		if d.Area != area {
 			area = d.Area
 			fmt.Fprintf(&b, "\n## %s\n\n| defect | what a node with it does | caught by | first failure |\n| :-- | "+

@@ -5,7 +5,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Commands about nodes (docs/protocol/topology.md). Ids are passed as the client wrote them, because error replies
@@ -18,46 +17,34 @@ func (e ReplyError) Error() string { return string(e) }
 
 // Forget removes a node and blacklists it, so that gossip cannot add it again for BlacklistTTL. The other nodes are
 // told to do the same (docs/protocol/bus.md, FORGOTTEN_NODE), so forgetting a node twice is not an error.
-func (m *Machine) Forget(now clock.Instant, id string) error {
+func (m protocol) Forget(now clock.Instant, id string) error {
 	m.now = now
 	p := m.lookup(id)
 	switch {
-	case (p == nil || m.defects.Has(defect.ForgottenOnce)) && len(id) == bus.NodeIDBytes &&
-		m.blacklist.has(bus.NodeID([]byte(id)), now.Mono):
+	case p == nil && len(id) == bus.NodeIDBytes && m.blacklist.has(bus.NodeID([]byte(id)), now.Mono):
 		return nil
 	case p == nil:
 		return ReplyError("Unknown node " + id)
-	case p == m.self && m.defects.Has(defect.ForgetsItself):
-		m.unbindAll(p)
-		return nil
 	case p == m.self:
 		return ReplyError("I tried hard but I can't forget myself...")
-	case p == m.self.Primary && !m.defects.Has(defect.ForgetsAnybody):
+	case p == m.self.Primary:
 		return ReplyError("Can't forget my master!")
 	}
-	if m.defects.Has(defect.OneForgotten) {
-		m.blacklist = nil
-	}
-	if !m.defects.Has(defect.ForgetsForget) {
-		m.blacklist.add(p.ID, now.Mono+m.options.BlacklistTTL)
-	}
+	m.blacklist.add(p.ID, now.Mono+m.options.BlacklistTTL)
 	m.forget(p)
 	return nil
 }
 
 // forget removes a node and has the change saved.
-func (m *Machine) forget(p *Peer) {
-	if len(p.Replicas) > 0 {
-		m.crashWith(defect.ForgottenPrimaryCrashes)
-	}
+func (m protocol) forget(p *Peer) {
 	m.note(PeerForgotten, p, 0, "")
 	m.removePeer(p)
 	m.save(false)
-	m.wantState = !m.defects.Has(defect.ForgottenCountAsUp)
+	m.wantState = true
 }
 
 // Replicate makes us a replica of node id.
-func (m *Machine) Replicate(now clock.Instant, id string) error {
+func (m protocol) Replicate(now clock.Instant, id string) error {
 	m.now = now
 	p := m.lookup(id)
 	switch {
@@ -65,33 +52,24 @@ func (m *Machine) Replicate(now clock.Instant, id string) error {
 		return ReplyError("Unknown node " + id)
 	case p == m.self:
 		return ReplyError("Can't replicate myself")
-	case p.IsReplica() && !m.defects.Has(defect.ReplicaOfReplica):
+	case p.IsReplica():
 		return ReplyError("I can only replicate a master, not a replica.")
-	case m.self.IsPrimary() && m.self.slotCount == 0 && m.defects.Has(defect.ReplicateWithKeys):
-	case m.self.IsPrimary() && (m.self.slotCount != 0 || m.data.Keys() != 0) &&
-		!m.defects.Has(defect.ReplicateWithSlots):
+	case m.self.IsPrimary() && (m.self.slotCount != 0 || m.data.Keys() != 0):
 		return ReplyError("To set a master the node must be empty and without assigned slots.")
 	}
-	if m.self.IsPrimary() || !m.defects.Has(defect.ReplicatesOnce) {
-		m.replicate(p)
-	}
+	m.replicate(p)
 	return nil
 }
 
 // ReplicateNoOne turns a replica into an empty primary with its own shard and no slots (Valkey 9). It does nothing on a
 // primary.
-func (m *Machine) ReplicateNoOne(now clock.Instant) {
+func (m protocol) ReplicateNoOne(now clock.Instant) {
 	m.now = now
 	if m.self.IsPrimary() {
-		if m.defects.Has(defect.NoOneEmptiesPrimary) {
-			m.emit(FlushAll{})
-		}
 		return
 	}
 	m.stopReplicating()
-	if !m.defects.Has(defect.NoOneKeepsKeys) {
-		m.emit(FlushAll{})
-	}
+	m.emit(FlushAll{})
 	m.migrating, m.importing = nil, nil
 	m.election = election{scheduledAt: never}
 	m.resetManual()
@@ -103,20 +81,16 @@ func (m *Machine) ReplicateNoOne(now clock.Instant) {
 
 // Reset forgets all other nodes and all slots; a replica becomes an empty primary. A hard reset also assigns a new id
 // and sets the epochs to 0 (clusterReset).
-func (m *Machine) Reset(now clock.Instant, hard bool) error {
+func (m protocol) Reset(now clock.Instant, hard bool) error {
 	m.now = now
-	if m.self.IsPrimary() && m.data.Keys() != 0 && (m.self.slotCount != 0 || !m.defects.Has(defect.ResetWithKeys)) {
+	if m.self.IsPrimary() && m.data.Keys() != 0 {
 		return ReplyError("CLUSTER RESET can't be called with master nodes containing keys")
 	}
 	if m.self.IsReplica() {
 		m.stopReplicating()
-		if !m.defects.Has(defect.ResetKeepsData) {
-			m.emit(FlushAll{})
-		}
+		m.emit(FlushAll{})
 	}
-	if !m.defects.Has(defect.ResetKeepsForgotten) {
-		m.blacklist = nil
-	}
+	m.blacklist = nil
 	m.election = election{scheduledAt: never}
 	m.resetManual()
 	for _, p := range slices.Clone(m.peers) {
@@ -125,17 +99,9 @@ func (m *Machine) Reset(now clock.Instant, hard bool) error {
 		}
 	}
 	m.unbindAll(m.self)
-	if hard || m.defects.Has(defect.SoftResetIsHard) {
-		if !m.defects.Has(defect.ResetKeepsEpochs) {
-			vote := m.lastVoteEpoch
-			m.currentEpoch, m.lastVoteEpoch, m.self.ConfigEpoch = 0, 0, 0
-			if m.defects.Has(defect.ResetKeepsVote) {
-				m.lastVoteEpoch = vote
-			}
-		}
-		if !m.defects.Has(defect.HardResetKeepsID) {
-			m.rename(m.self, m.newID())
-		}
+	if hard {
+		m.currentEpoch, m.lastVoteEpoch, m.self.ConfigEpoch = 0, 0, 0
+		m.rename(m.self, m.newID())
 		m.self.ShardID = m.newID()
 	}
 	m.changed()
@@ -146,19 +112,16 @@ func (m *Machine) Reset(now clock.Instant, hard bool) error {
 }
 
 // CountFailureReports counts the primaries that report node id as failing.
-func (m *Machine) CountFailureReports(id string) (int, error) {
+func (m protocol) CountFailureReports(id string) (int, error) {
 	p := m.lookup(id)
 	if p == nil {
 		return 0, ReplyError("Unknown node " + id)
-	}
-	if m.defects.Has(defect.ReportsUncounted) {
-		return 0, nil
 	}
 	return m.countReports(p), nil
 }
 
 // Replicas lists the replicas of primary id.
-func (m *Machine) Replicas(id string) ([]*Peer, error) {
+func (m protocol) Replicas(id string) ([]*Peer, error) {
 	p := m.lookup(id)
 	switch {
 	case p == nil:

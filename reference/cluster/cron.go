@@ -3,7 +3,6 @@ package cluster
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 const (
@@ -17,10 +16,10 @@ const (
 )
 
 // Deadline is the monotonic time of the next Tick that does something.
-func (m *Machine) Deadline() clock.Millis { return m.nextCron }
+func (m protocol) Deadline() clock.Millis { return m.nextCron }
 
 // Tick runs the periodic work when it is due (clusterCron, docs/protocol/failure-detection.md).
-func (m *Machine) Tick(now clock.Instant) {
+func (m protocol) Tick(now clock.Instant) {
 	if now.Mono < m.nextCron {
 		return
 	}
@@ -34,21 +33,20 @@ func (m *Machine) Tick(now clock.Instant) {
 	c := m.checkPeers()
 	m.checkManualTimeout()
 	if m.self.IsReplica() {
-		if m.self.Primary != nil && (!m.replicating || m.defects.Has(defect.AsksAgainAndAgain)) &&
-			m.self.Primary.HasAddress() {
+		if m.self.Primary != nil && !m.replicating && m.self.Primary.HasAddress() {
 			m.follow()
 		}
 		m.runForPrimary()
 		m.migrateReplica(c)
 	}
 	if !m.up {
-		m.wantState = m.wantState || !m.staysDown
+		m.wantState = true
 	}
 }
 
 // connectPeers dials every peer without an outbound link, failed ones included, and removes handshakes that timed out
 // (clusterNodeCronHandleReconnect).
-func (m *Machine) connectPeers() {
+func (m protocol) connectPeers() {
 	m.suspects = 0
 	handshakeTimeout := m.handshakeTimeout()
 	var overdue []*Peer
@@ -56,7 +54,7 @@ func (m *Machine) connectPeers() {
 		switch {
 		case p == m.self || p.Flags.Has(bus.FlagNoAddr):
 			continue
-		case p.InHandshake() && m.now.Mono-p.createdAt > handshakeTimeout && !m.defects.Has(defect.HandshakesNeverEnd):
+		case p.InHandshake() && m.now.Mono-p.createdAt > handshakeTimeout:
 			overdue = append(overdue, p)
 			continue
 		case p.Suspected():
@@ -73,7 +71,7 @@ func (m *Machine) connectPeers() {
 }
 
 // pingOldest draws a few peers at random and pings the one with the oldest pong.
-func (m *Machine) pingOldest() {
+func (m protocol) pingOldest() {
 	var oldest *Peer
 	for range randomPingDraws {
 		p := m.peers[m.rand.IntN(len(m.peers))]
@@ -90,7 +88,7 @@ func (m *Machine) pingOldest() {
 }
 
 // checkPeers pings the peers that are due, drops dead links and marks peers as PFAIL. It also counts working replicas.
-func (m *Machine) checkPeers() replicaCounts {
+func (m protocol) checkPeers() replicaCounts {
 	var c replicaCounts
 	half := m.options.NodeTimeout / 2
 	interval := m.options.PingInterval
@@ -120,10 +118,10 @@ func (m *Machine) checkPeers() replicaCounts {
 
 // dropStaleLink closes a link without replies, so that the next cron opens a new one: perhaps only the connection is
 // dead, not the node.
-func (m *Machine) dropStaleLink(p *Peer, half clock.Millis) {
+func (m protocol) dropStaleLink(p *Peer, half clock.Millis) {
 	l := p.outbound
 	if l != nil && p.PingSent != 0 && m.now.Mono-l.createdAt.Mono > m.options.NodeTimeout &&
-		!m.defects.Has(defect.StaleLinkKept) && m.now.Mono-p.pingSentAt > half && m.now.Mono-p.dataReceivedAt > half {
+		m.now.Mono-p.pingSentAt > half && m.now.Mono-p.dataReceivedAt > half {
 		m.hangUp(l)
 	}
 }

@@ -20,13 +20,13 @@ type Interference struct {
 const ignoreAll = -2
 
 // Interference returns the settings of DEBUG, to read or change them.
-func (m *Machine) Interference() *Interference { return &m.interference }
+func (m protocol) Interference() *Interference { return &m.interference }
 
 // Ignore drops all received frames of one type, or of all types if it is -2; another negative type ends that.
-func (m *Machine) Ignore(t int) { m.interference.ignored = t + 1 }
+func (m protocol) Ignore(t int) { m.interference.ignored = t + 1 }
 
 // ignores reports whether a frame of a type is dropped, and closes its link if so set.
-func (m *Machine) ignores(l *link, t bus.Type) bool {
+func (m protocol) ignores(l *link, t bus.Type) bool {
 	i := &m.interference
 	if i.ignored != int(t)+1 && i.ignored != ignoreAll+1 {
 		return false
@@ -38,7 +38,7 @@ func (m *Machine) ignores(l *link, t bus.Type) bool {
 }
 
 // CutLinks closes the link that we opened to a node (to), the one that it opened to us (from), or both.
-func (m *Machine) CutLinks(now clock.Instant, id string, to, from bool) error {
+func (m protocol) CutLinks(now clock.Instant, id string, to, from bool) error {
 	m.now = now
 	p := m.lookup(id)
 	if p == nil {

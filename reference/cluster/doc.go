@@ -26,4 +26,10 @@
 // A Send may name a link whose Dial is still under way: keep the bytes until it is connected (docs/protocol/bus.md).
 // Links need TCP keep-alive and a limit for unacknowledged data (TCP_USER_TIMEOUT): while a peer sends on its own link,
 // the machine does not close ours, even if nothing gets through (docs/protocol/failure-detection.md).
+//
+// # Deliberate errors
+//
+// The rules are methods of the type protocol, and know nothing of deliberate errors. Those are edits of the rules, in
+// defects.edits. The methods of Machine are generated from both: each calls its rule or, on a node with deliberate
+// errors, runs an edited copy. After changing a rule, run go generate ./internal/twin.
 package cluster

@@ -3,7 +3,6 @@ package cluster
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -65,7 +64,7 @@ type (
 		Shard            bool // to sharded subscribers
 	}
 
-	// Crash stops the node before anything of this turn is sent. Only defects cause it.
+	// Crash stops the node before anything of this turn is sent. No rule asks for it.
 	Crash struct{ Reason string }
 )
 
@@ -85,18 +84,11 @@ func (Crash) effect()        {}
 func (Note) effect()         {}
 
 // Effects returns the effects since the last call, in order. The slice and its frames are valid until the next input.
-func (m *Machine) Effects() []Effect {
+func (m protocol) Effects() []Effect {
 	out := m.effects
 	m.effects, m.effectsGiven = m.effectsGiven[:0], out
 	m.framesUsed = 0
 	return out
 }
 
-func (m *Machine) emit(e Effect) { m.effects = append(m.effects, e) }
-
-// crashWith stops the node if it has the defect.
-func (m *Machine) crashWith(d defect.Defect) {
-	if m.defects.Has(d) {
-		m.emit(Crash{d.Crash()})
-	}
-}
+func (m protocol) emit(e Effect) { m.effects = append(m.effects, e) }

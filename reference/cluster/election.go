@@ -5,7 +5,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // The replica's side of an election (docs/protocol/elections.md).
@@ -25,7 +24,7 @@ const (
 // electionDelay is the delay before a vote request, during which FAIL reaches the voters. A random part of up to the
 // same length separates replicas of equal rank. Valkey 9 has the same times; with a longer delay we would lose to its
 // replicas with older data. The best replica does not wait (isBest).
-func (m *Machine) electionDelay() clock.Millis {
+func (m protocol) electionDelay() clock.Millis {
 	if m.options.ElectionDelay != 0 {
 		return m.options.ElectionDelay
 	}
@@ -45,22 +44,19 @@ type election struct {
 
 // runForPrimary starts our election or continues it. It runs in every cron and after relevant events
 // (clusterHandleSlaveFailover).
-func (m *Machine) runForPrimary() {
+func (m protocol) runForPrimary() {
 	e := &m.election
 	agreed := m.manual.until != 0 && m.manual.ready
 	if !m.mayReplacePrimary(agreed) {
 		e.refusal = ""
 		return
 	}
-	if (!agreed || m.defects.Has(defect.DataAgeStopsForce)) && m.dataTooOld() {
+	if !agreed && m.dataTooOld() {
 		m.refuseElection("the data is too old")
 		return
 	}
 	timeout := m.electionTimeout()
 	if m.now.Mono-e.scheduledAt > 2*timeout {
-		if e.requested && m.defects.Has(defect.ElectionOnce) {
-			return
-		}
 		m.scheduleElection()
 	}
 	if !e.requested && m.manual.until == 0 {
@@ -85,49 +81,35 @@ func (m *Machine) runForPrimary() {
 }
 
 // electionTimeout is how long to wait for votes.
-func (m *Machine) electionTimeout() clock.Millis {
+func (m protocol) electionTimeout() clock.Millis {
 	return max(2*m.options.NodeTimeout, electionTimeoutMin)
 }
 
 // mayReplacePrimary reports whether our primary has slots, and has failed or agreed to a manual failover.
-func (m *Machine) mayReplacePrimary(agreed bool) bool {
+func (m protocol) mayReplacePrimary(agreed bool) bool {
 	primary := m.self.Primary
-	if m.self.IsPrimary() || primary == nil || primary.slotCount == 0 && !m.defects.Has(defect.EmptyPrimaryReplaced) {
+	if m.self.IsPrimary() || primary == nil || primary.slotCount == 0 {
 		return false
 	}
-	if !primary.Failed() && m.defects.Has(defect.HandoverNeedsFailure) {
-		return false
-	}
-	forbidden := m.options.ReplicaNoFailover && !m.defects.Has(defect.NoFailoverIgnored) ||
-		m.defects.Has(defect.NoElection)
-	return agreed && !(forbidden && m.defects.Has(defect.NoFailoverForAnybody)) || primary.Failed() && !forbidden
+	return agreed || primary.Failed() && !m.options.ReplicaNoFailover
 }
 
 // dataTooOld reports whether the link to our primary was down for too long before the primary failed. The node timeout
 // is subtracted, as that is the time it takes to notice the failure.
-func (m *Machine) dataTooOld() bool {
+func (m protocol) dataTooOld() bool {
 	o := &m.options
-	if o.ReplicaValidityFactor == 0 || m.defects.Has(defect.DataAgeIgnored) {
+	if o.ReplicaValidityFactor == 0 {
 		return false
 	}
-	linked, since := m.data.PrimaryLink()
-	if linked && m.defects.Has(defect.LinkedDataTooOld) || !linked && m.defects.Has(defect.UnlinkedDataTooOld) {
-		return true
-	}
-	if since < 0 && m.defects.Has(defect.BlankTakesOver) {
-		return false
-	}
+	_, since := m.data.PrimaryLink()
 	age := m.now.Mono - since
 	if age > o.NodeTimeout {
 		age -= o.NodeTimeout
 	}
-	if m.defects.Has(defect.ValidityWithoutPing) {
-		return age > o.NodeTimeout*clock.Millis(o.ReplicaValidityFactor)
-	}
 	return age > o.ReplicaPingPeriod+o.NodeTimeout*clock.Millis(o.ReplicaValidityFactor)
 }
 
-func (m *Machine) refuseElection(why string) {
+func (m protocol) refuseElection(why string) {
 	if m.election.refusal != why {
 		m.election.refusal = why
 		m.note(ElectionRefused, nil, 0, why)
@@ -136,7 +118,7 @@ func (m *Machine) refuseElection(why string) {
 
 // scheduleElection sets the time of the vote request: now for a manual failover, otherwise later the more replicas have
 // newer data. The other replicas get our offset, so that they can compute their rank.
-func (m *Machine) scheduleElection() {
+func (m protocol) scheduleElection() {
 	e := election{scheduledAt: m.now.Mono}
 	switch {
 	case m.manual.until != 0:
@@ -147,22 +129,14 @@ func (m *Machine) scheduleElection() {
 		delay := m.electionDelay()
 		e.scheduledAt += delay + clock.Millis(m.rand.IntN(int(delay))) + clock.Millis(e.rank)*rankDelay
 	}
-	if m.defects.Has(defect.VotesAddUp) {
-		e.votes = m.election.votes
-	}
-	if m.defects.Has(defect.LostElectionRepeated) {
-		e.epoch = m.election.epoch
-	}
 	m.election = e
 	m.note(ElectionScheduled, nil, 0, fmt.Sprintf("%d milliseconds (rank #%d, primary rank #%d, offset %d)",
 		e.scheduledAt-m.now.Mono, e.rank, m.primariesFirst(), m.data.ReplicationOffset()))
-	if !m.defects.Has(defect.RivalsNotTold) {
-		m.broadcastPong(toRivals)
-	}
+	m.broadcastPong(toRivals)
 }
 
 // delayForNewerReplicas delays the election further if more replicas with newer data have appeared.
-func (m *Machine) delayForNewerReplicas() {
+func (m protocol) delayForNewerReplicas() {
 	e := &m.election
 	if rank := m.rank(); rank > e.rank {
 		e.scheduledAt += clock.Millis(rank-e.rank) * rankDelay
@@ -172,7 +146,7 @@ func (m *Machine) delayForNewerReplicas() {
 
 // rank counts the other replicas of our primary with newer data, except those that never take over
 // (clusterGetSlaveRank).
-func (m *Machine) rank() int {
+func (m protocol) rank() int {
 	rank, offset := 0, m.data.ReplicationOffset()
 	for _, p := range m.self.Primary.Replicas {
 		if p != m.self && !p.Flags.Has(bus.FlagNoFailover) && m.hasNewerData(p.Offset, offset) {
@@ -182,19 +156,13 @@ func (m *Machine) rank() int {
 	return rank
 }
 
-func (m *Machine) hasNewerData(offset, than uint64) bool {
-	if m.defects.Has(defect.OldDataFirst) {
-		return offset < than
-	}
-	return offset > than && !m.defects.Has(defect.RankIgnored)
+func (m protocol) hasNewerData(offset, than uint64) bool {
+	return offset > than
 }
 
 // isBest reports whether we can skip the delay: all other replicas of our primary know that it has failed, so that
 // their offsets are final, and none has precedence. A configured ElectionDelay is always kept.
-func (m *Machine) isBest() bool {
-	if m.defects.Has(defect.RankIgnored) {
-		return true
-	}
+func (m protocol) isBest() bool {
 	offset := m.data.ReplicationOffset()
 	if m.options.ElectionDelay != 0 || offset == 0 || m.primariesFirst() > 0 {
 		return false
@@ -213,7 +181,7 @@ func (m *Machine) isBest() bool {
 
 // primariesFirst counts the failed primaries that have precedence over ours: each voter has one vote per epoch, so
 // simultaneous elections would split the votes.
-func (m *Machine) primariesFirst() int {
+func (m protocol) primariesFirst() int {
 	n := 0
 	for _, p := range m.peers {
 		if p.Failed() && p.slotCount > 0 && p.ID.Compare(m.self.Primary.ID) < 0 && p.workingReplicas() > 0 &&
@@ -226,31 +194,23 @@ func (m *Machine) primariesFirst() int {
 
 // awaitsVotes reports whether votes for us may still arrive. In a later epoch, the same voters would refuse for two
 // node timeouts.
-func (m *Machine) awaitsVotes() bool {
+func (m protocol) awaitsVotes() bool {
 	return m.election.requested && m.now.Mono-m.election.scheduledAt <= m.electionTimeout()
 }
 
 // requestVotes begins a new epoch and requests votes for it (clusterRequestFailoverAuth).
-func (m *Machine) requestVotes() {
-	repeats := m.defects.Has(defect.LostElectionRepeated) && m.election.epoch == m.currentEpoch
-	if !repeats {
-		m.currentEpoch++
-	}
+func (m protocol) requestVotes() {
+	m.currentEpoch++
 	m.election.epoch = m.currentEpoch
 	m.election.requested = true
 	m.sendVoteRequest()
 	m.note(ElectionStarted, nil, m.election.epoch, "")
-	if !m.defects.Has(defect.ElectionEpochForgotten) {
-		m.save(true)
-	}
+	m.save(true)
 }
 
 // sendVoteRequest asks all nodes; those without a vote ignore it.
-func (m *Machine) sendVoteRequest() {
+func (m protocol) sendVoteRequest() {
 	f := m.newFrame(bus.TypeAuthRequest)
-	if m.defects.Has(defect.AsksWithOwnEpoch) {
-		f.ConfigEpoch = m.self.ConfigEpoch
-	}
 	if m.manual.until != 0 || m.isBest() {
 		f.Message |= bus.ForceAck // voters may not have seen FAIL yet
 	}
@@ -258,10 +218,8 @@ func (m *Machine) sendVoteRequest() {
 }
 
 // receiveVote counts a vote if the sender may vote and means the current election.
-func (m *Machine) receiveVote(sender *Peer, f *bus.Frame) {
-	mayVote := sender.IsPrimary() && sender.slotCount > 0 || m.defects.Has(defect.ForeignVotesCount)
-	inTime := f.CurrentEpoch >= m.election.epoch || m.defects.Has(defect.OldVotesCount)
-	if m.election.requested && mayVote && inTime {
+func (m protocol) receiveVote(sender *Peer, f *bus.Frame) {
+	if m.election.requested && sender.votes() && f.CurrentEpoch >= m.election.epoch {
 		m.election.votes++
 		m.wantFailover = true
 	}
@@ -269,29 +227,22 @@ func (m *Machine) receiveVote(sender *Peer, f *bus.Frame) {
 
 // abandonOutdatedElection ends an election that can no longer be won because a primary has claimed its epoch or a later
 // one. The next election may start at once.
-func (m *Machine) abandonOutdatedElection(f *bus.Frame) {
-	if m.election.requested && f.Primary.IsZero() && f.ConfigEpoch >= m.election.epoch &&
-		!m.defects.Has(defect.ElectionOnce) {
+func (m protocol) abandonOutdatedElection(f *bus.Frame) {
+	if m.election.requested && f.Primary.IsZero() && f.ConfigEpoch >= m.election.epoch {
 		m.note(ElectionReset, nil, m.election.epoch, fmt.Sprintf("a primary claims epoch %d", f.ConfigEpoch))
 		m.election = election{scheduledAt: never}
 		m.wantFailover = true
 	}
 }
 
-func (m *Machine) votesNeeded() int {
-	if m.defects.Has(defect.MinorityElects) {
-		return 1
-	}
+func (m protocol) votesNeeded() int {
 	return m.majority()
 }
 
-func (m *Machine) winElection() {
+func (m protocol) winElection() {
 	e := m.election
 	m.note(ElectionWon, nil, e.epoch, fmt.Sprintf("%d votes", e.votes))
-	if m.self.ConfigEpoch < e.epoch && !m.defects.Has(defect.WinnerKeepsEpoch) {
-		m.setConfigEpoch(e.epoch, "election won")
-	}
-	if m.defects.Has(defect.WinnerLowersEpoch) {
+	if m.self.ConfigEpoch < e.epoch {
 		m.setConfigEpoch(e.epoch, "election won")
 	}
 	m.takeOver()

@@ -4,14 +4,13 @@ import (
 	"fmt"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Epochs (docs/protocol/claims.md). currentEpoch is the logical clock of the cluster. configEpoch is the version of a
 // primary's claim to its slots; the higher one wins, so no two primaries may have the same.
 
 // setConfigEpoch sets our own configEpoch.
-func (m *Machine) setConfigEpoch(epoch uint64, why string) {
+func (m protocol) setConfigEpoch(epoch uint64, why string) {
 	m.self.ConfigEpoch = epoch
 	m.changed()
 	m.note(EpochBumped, nil, epoch, why)
@@ -19,17 +18,11 @@ func (m *Machine) setConfigEpoch(epoch uint64, why string) {
 
 // resolveCollision takes a new epoch if another primary has the same one as we and our id is the smaller one
 // (clusterHandleConfigEpochCollision).
-func (m *Machine) resolveCollision(sender *Peer, epoch uint64) {
+func (m protocol) resolveCollision(sender *Peer, epoch uint64) {
 	if !m.self.IsPrimary() || !sender.IsPrimary() || epoch != m.self.ConfigEpoch || sender.ConfigEpoch != epoch {
 		return
 	}
-	if lesser := m.self.ID.Compare(sender.ID) < 0; lesser == m.defects.Has(defect.CollisionWrongNode) ||
-		m.defects.Has(defect.CollisionIgnored) {
-		return
-	}
-	if m.defects.Has(defect.CollisionKeepsCurrent) {
-		m.setConfigEpoch(m.currentEpoch+1, "collision")
-		m.save(true)
+	if m.self.ID.Compare(sender.ID) >= 0 {
 		return
 	}
 	m.currentEpoch++
@@ -39,12 +32,12 @@ func (m *Machine) resolveCollision(sender *Peer, epoch uint64) {
 
 // bumpWithoutConsensus raises our configEpoch above all others without a vote, unless it is the highest already. It
 // reports whether it changed (clusterBumpConfigEpochWithoutConsensus).
-func (m *Machine) bumpWithoutConsensus(why string) bool {
+func (m protocol) bumpWithoutConsensus(why string) bool {
 	highest := m.currentEpoch
 	for _, p := range m.peers {
 		highest = max(highest, p.ConfigEpoch)
 	}
-	if m.self.ConfigEpoch != 0 && m.self.ConfigEpoch == highest && !m.defects.Has(defect.ImportAlwaysBumps) {
+	if m.self.ConfigEpoch != 0 && m.self.ConfigEpoch == highest {
 		return false
 	}
 	m.currentEpoch++
@@ -54,29 +47,23 @@ func (m *Machine) bumpWithoutConsensus(why string) bool {
 }
 
 // BumpEpoch raises our configEpoch above all others, unless it is the highest already, and returns it.
-func (m *Machine) BumpEpoch() (epoch uint64, bumped bool) {
-	if m.defects.Has(defect.BumpOnlyReplies) {
-		return m.currentEpoch + 1, true
-	}
+func (m protocol) BumpEpoch() (epoch uint64, bumped bool) {
 	bumped = m.bumpWithoutConsensus("requested")
 	return m.self.ConfigEpoch, bumped
 }
 
 // SetConfigEpoch sets the configEpoch of a fresh node, so that a new cluster starts without collisions.
-func (m *Machine) SetConfigEpoch(now clock.Instant, epoch int64) error {
+func (m protocol) SetConfigEpoch(now clock.Instant, epoch int64) error {
 	m.now = now
-	anytime := m.defects.Has(defect.EpochSetLate)
 	switch {
-	case epoch < 0, epoch == 0 && m.defects.Has(defect.EpochZeroRefused):
+	case epoch < 0:
 		return ReplyError(fmt.Sprintf("Invalid config epoch specified: %d", epoch))
-	case len(m.peers) > 1 && !anytime:
+	case len(m.peers) > 1:
 		return ReplyError("The user can assign a config epoch only when the node does not know any other node.")
-	case m.self.ConfigEpoch != 0 && !anytime:
+	case m.self.ConfigEpoch != 0:
 		return ReplyError("Node config epoch is already non-zero")
 	}
-	if !m.defects.Has(defect.EpochSetAlone) {
-		m.currentEpoch = max(m.currentEpoch, uint64(epoch))
-	}
+	m.currentEpoch = max(m.currentEpoch, uint64(epoch))
 	m.setConfigEpoch(uint64(epoch), "requested")
 	m.save(false)
 	return nil

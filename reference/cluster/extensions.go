@@ -6,45 +6,31 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // setExtensions adds the ping extensions of Redis 7.2: hostname and nodename if set, forgotten nodes, and always the
 // shard id (writePingExt).
-func (m *Machine) setExtensions(f *bus.Frame) {
+func (m protocol) setExtensions(f *bus.Frame) {
 	f.Ext.Present = true
-	if !m.defects.Has(defect.HostnameNotTold) {
-		f.Ext.Hostname, f.Ext.HasHostname = m.self.Hostname, m.self.Hostname != ""
-	}
-	if len(m.self.Hostname)%8 == 0 && m.defects.Has(defect.HostnamesUnfinished) {
-		f.Ext.Hostname, f.Ext.HasHostname = "", false
-	}
+	f.Ext.Hostname, f.Ext.HasHostname = m.self.Hostname, m.self.Hostname != ""
 	f.Ext.Nodename, f.Ext.HasNodename = m.self.Nodename, m.self.Nodename != ""
 	f.Ext.Client, f.Ext.Zone = m.self.Client, m.self.Zone
 	f.Ext.ShardID = m.self.ShardID
 	for _, e := range m.blacklist.current(m.now.Mono) {
 		ttl := uint64((e.until - m.now.Mono) / 1000)
-		if m.defects.Has(defect.ForgottenTooLong) {
-			ttl *= 1000
-		}
 		f.Ext.Forgotten = append(f.Ext.Forgotten, bus.Forgotten{ID: e.id, TTLSeconds: ttl})
 	}
 }
 
 // learnExtensions applies the extensions of a known sender. A missing name clears the name we have
 // (clusterProcessPingExtensions).
-func (m *Machine) learnExtensions(sender *Peer, f *bus.Frame) {
+func (m protocol) learnExtensions(sender *Peer, f *bus.Frame) {
 	hostname, nodename, zone := plainText(f.Ext.Hostname), plainText(f.Ext.Nodename), plainText(f.Ext.Zone)
-	if hostname == "" && m.defects.Has(defect.ClearedHostnameStays) {
-		hostname = sender.Hostname
-	}
 	client := f.Ext.Client
 	client.IPv4, client.IPv6 = plainText(client.IPv4), plainText(client.IPv6)
 	if sender.Hostname != hostname || sender.Nodename != nodename || sender.Zone != zone || sender.Client != client {
 		sender.Hostname, sender.Nodename, sender.Zone, sender.Client = hostname, nodename, zone, client
-		if !m.defects.Has(defect.HostnameKeepsCache) {
-			m.changed()
-		}
+		m.changed()
 		m.save(false)
 	}
 	switch {
@@ -66,13 +52,8 @@ func (m *Machine) learnExtensions(sender *Peer, f *bus.Frame) {
 		if p == nil || p == m.self || p == sender || p == m.self.Primary {
 			continue
 		}
-		if m.blacklist.index(p.ID) >= 0 {
-			m.crashWith(defect.ForgottenTwiceCrashes)
-		}
 		ttl := clock.Millis(min(e.TTLSeconds, maxForgottenSeconds)) * 1000
-		if !m.defects.Has(defect.ToldForgetsOnce) {
-			m.blacklist.add(p.ID, m.now.Mono+ttl)
-		}
+		m.blacklist.add(p.ID, m.now.Mono+ttl)
 		m.forget(p)
 	}
 }
@@ -80,7 +61,7 @@ func (m *Machine) learnExtensions(sender *Peer, f *bus.Frame) {
 // Secret is the internal secret that Redis nodes authenticate to each other with: the smallest of all, which they will
 // agree on, or empty. We do not generate one. A secret that no node sends any more does not count: a restarted node has
 // a new one, and we could not tell it the old one.
-func (m *Machine) Secret() string {
+func (m protocol) Secret() string {
 	var smallest bus.NodeID
 	for _, p := range m.peers {
 		if !p.secret.IsZero() && (smallest.IsZero() || p.secret.Compare(smallest) < 0) {
@@ -91,7 +72,7 @@ func (m *Machine) Secret() string {
 }
 
 // SecretFor is the secret that a node accepts: the one in its last ping, or, if it has none of its own, any.
-func (m *Machine) SecretFor(p *Peer) string {
+func (m protocol) SecretFor(p *Peer) string {
 	if p.secret.IsZero() {
 		return m.Secret()
 	}
@@ -99,7 +80,7 @@ func (m *Machine) SecretFor(p *Peer) string {
 }
 
 // AcceptsSecret reports whether a secret is that of a known node.
-func (m *Machine) AcceptsSecret(secret []byte) bool {
+func (m protocol) AcceptsSecret(secret []byte) bool {
 	accepted := 0
 	for _, p := range m.peers {
 		if !p.secret.IsZero() {

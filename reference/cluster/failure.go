@@ -5,7 +5,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Failure detection (docs/protocol/failure-detection.md). PFAIL means that a node does not reply to us. When a
@@ -26,18 +25,10 @@ type failureReport struct {
 }
 
 // learnReport adds or removes a failure report, as the gossip of a primary says.
-func (m *Machine) learnReport(from, about *Peer, flags bus.Flags) {
+func (m protocol) learnReport(from, about *Peer, flags bus.Flags) {
 	if flags&downFlags == 0 {
-		if about.Failed() && m.defects.Has(defect.ForgivenByHearsay) {
-			m.clearFail(about)
-		}
-		if !m.defects.Has(defect.AccusationsStay) {
-			about.removeReport(from)
-		}
+		about.removeReport(from)
 		return
-	}
-	if m.defects.Has(defect.AccuserCountsOften) {
-		about.reports = append(about.reports, failureReport{from, m.now.Mono})
 	}
 	if about.addReport(from, m.now.Mono) && m.options.Noting >= NoteReports {
 		m.note(PeerReported, about, 0, from.title())
@@ -65,36 +56,21 @@ func (p *Peer) removeReport(from *Peer) {
 }
 
 // countReports removes expired reports and counts the others (clusterNodeFailureReportsCount).
-func (m *Machine) countReports(p *Peer) int {
+func (m protocol) countReports(p *Peer) int {
 	oldest := m.now.Mono - reportValidity*m.options.NodeTimeout
-	switch {
-	case m.defects.Has(defect.AccusationsNeverExpire):
-		oldest = never
-	case m.defects.Has(defect.AccusationsExpireEarly):
-		oldest = m.now.Mono - m.options.NodeTimeout
-	}
 	p.reports = slices.DeleteFunc(p.reports, func(r failureReport) bool { return r.at < oldest })
 	return len(p.reports)
 }
 
 // suspect sets PFAIL on a node whose reply is overdue by the node timeout. It reports whether the flag is new.
-func (m *Machine) suspect(p *Peer) bool {
+func (m protocol) suspect(p *Peer) bool {
 	silence := min(m.now.Mono-p.pingSentAt, m.now.Mono-p.dataReceivedAt)
-	if m.defects.Has(defect.DataNoSign) {
-		silence = m.now.Mono - p.pingSentAt
-	}
-	if m.defects.Has(defect.SuspectsEarly) {
-		silence *= 2
-	}
-	if silence <= m.options.NodeTimeout || p.down() || m.defects.Has(defect.NeverSuspects) {
+	if silence <= m.options.NodeTimeout || p.down() {
 		return false
 	}
 	m.setFlags(p, bus.FlagPFail, 0)
 	m.note(PeerSuspected, p, 0, "")
-	switch {
-	case m.defects.Has(defect.FailWithoutMajority):
-		m.declareFailed(p)
-	case m.size == 1 && m.self.votes() && !m.defects.Has(defect.OnlyReplicaNeverFails):
+	if m.size == 1 && m.self.votes() {
 		m.failIfMajority(p) // we alone may be the majority, so no gossip would trigger this check
 	}
 	return true
@@ -103,21 +79,18 @@ func (m *Machine) suspect(p *Peer) bool {
 // failIfMajority turns PFAIL into FAIL if a majority of the primaries with slots agrees, and broadcasts it
 // (markNodeAsFailingIfNeeded). Other nodes do so as well, though their own opinion does not count. In Redis, that of a
 // primary without slots does, so a minority can be enough.
-func (m *Machine) failIfMajority(p *Peer) {
-	if !p.Suspected() || p.Failed() || m.self.IsReplica() && m.defects.Has(defect.ReplicasConcludeNothing) {
+func (m protocol) failIfMajority(p *Peer) {
+	if !p.Suspected() || p.Failed() {
 		return
 	}
 	m.countReports(p) // removes the expired ones
 	voices := 0
 	for _, r := range p.reports {
-		if r.from.votes() || m.defects.Has(defect.ReplicasAccuse) || m.defects.Has(defect.SlotlessAccuse) {
+		if r.from.votes() {
 			voices++
 		}
 	}
 	if m.self.votes() {
-		voices++
-	}
-	if m.self.IsPrimary() && m.self.slotCount == 0 && m.defects.Has(defect.SlotlessDeclare) {
 		voices++
 	}
 	if voices >= m.majority() {
@@ -129,35 +102,23 @@ func (m *Machine) failIfMajority(p *Peer) {
 func (p *Peer) votes() bool { return p.IsPrimary() && p.slotCount > 0 }
 
 // declareFailed sets FAIL on a node and broadcasts it.
-func (m *Machine) declareFailed(p *Peer) {
+func (m protocol) declareFailed(p *Peer) {
 	m.setFailed(p)
-	if m.defects.Has(defect.FailNotTold) || m.self.IsReplica() && m.defects.Has(defect.ReplicasTellNoFailure) {
-		return
-	}
 	f := m.newFrame(bus.TypeFail)
 	f.Failed = p.ID
 	m.broadcast(f)
 }
 
 // receiveFail sets FAIL on the node that a known sender names.
-func (m *Machine) receiveFail(f *bus.Frame) {
-	if m.defects.Has(defect.FailIgnored) {
-		return
-	}
-	if p := m.byID.find(&f.Failed); p != nil && (p != m.self || m.defects.Has(defect.FailAboutMyself)) && !p.Failed() {
+func (m protocol) receiveFail(f *bus.Frame) {
+	if p := m.byID.find(&f.Failed); p != nil && p != m.self && !p.Failed() {
 		m.setFailed(p)
 	}
 }
 
-func (m *Machine) setFailed(p *Peer) {
-	over := bus.FlagPFail
-	if m.defects.Has(defect.FailedStaySuspected) {
-		over = 0
-	}
-	m.setFlags(p, bus.FlagFail, over)
-	if p.failedAt == never || !m.defects.Has(defect.FailedAgainForgiven) {
-		p.failedAt = m.now.Mono
-	}
+func (m protocol) setFailed(p *Peer) {
+	m.setFlags(p, bus.FlagFail, bus.FlagPFail)
+	p.failedAt = m.now.Mono
 	m.note(PeerFailed, p, 0, "")
 	m.save(false)
 	m.wantState = true
@@ -166,14 +127,9 @@ func (m *Machine) setFailed(p *Peer) {
 
 // clearFail clears FAIL from a node that replies again, unless a replica may be about to take its slots over
 // (clearNodeFailureIfNeeded).
-func (m *Machine) clearFail(p *Peer) {
-	if m.defects.Has(defect.FailNeverCleared) {
-		return
-	}
-	owner := (p.votes() || m.defects.Has(defect.ReplicasForgivenLate)) &&
-		!m.defects.Has(defect.ForgivenAtOnce)
-	if owner && (m.now.Mono-p.failedAt <= clearFailAfter*m.options.NodeTimeout ||
-		m.defects.Has(defect.OwnersNeverForgiven)) {
+func (m protocol) clearFail(p *Peer) {
+	owner := p.votes()
+	if owner && m.now.Mono-p.failedAt <= clearFailAfter*m.options.NodeTimeout {
 		return
 	}
 	m.setFlags(p, 0, bus.FlagFail)

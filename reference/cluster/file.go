@@ -3,10 +3,8 @@ package cluster
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/clusterspec/clusterspec/reference/bus"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
 )
 
@@ -14,50 +12,22 @@ import (
 
 // AppendFile appends the content of nodes.conf. It writes line by line for speed: while a large cluster forms, almost
 // every frame leads to a save.
-func (m *Machine) AppendFile(dst []byte) []byte {
+func (m protocol) AppendFile(dst []byte) []byte {
 	for _, p := range m.peers {
-		if p.InHandshake() && !m.defects.Has(defect.HandshakesSaved) {
+		if p.InHandshake() {
 			continue
 		}
 		n := m.record(p)
-		if p != m.self && m.defects.Has(defect.HostnameNotSaved) {
-			n.Hostname = ""
-		}
-		if m.defects.Has(defect.NodenamesCut) {
-			n.Nodename = n.Nodename[:min(len(n.Nodename), 40)]
-		}
 		if p.Primary != nil {
 			n.ShardID = p.Primary.ShardID // 7.2 refuses a file in which they differ
 		}
-		if m.defects.Has(defect.ShardNotSaved) {
-			n.ShardID = m.newID()
-		}
-		if m.defects.Has(defect.ForgetsSlotsOnRestart) {
-			n.Slots.Clear()
-		}
-		if m.defects.Has(defect.ForgetsEpochs) {
-			n.ConfigEpoch = 0
-		}
-		if m.defects.Has(defect.OpenSlotsForgotten) {
-			n.Migrating, n.Importing = nil, nil
-		}
-		if m.defects.Has(defect.ImportsForgotten) {
-			n.Importing = nil
-		}
 		dst = nodesconf.AppendFileLine(dst, &n)
 	}
-	if m.defects.Has(defect.NoVars) {
-		return dst
-	}
-	vote := m.lastVoteEpoch
-	if m.defects.Has(defect.VoteNotSaved) {
-		vote = 0
-	}
-	return nodesconf.AppendVars(dst, m.currentEpoch, vote)
+	return nodesconf.AppendVars(dst, m.currentEpoch, m.lastVoteEpoch)
 }
 
 // record describes a peer for CLUSTER NODES and nodes.conf.
-func (m *Machine) record(p *Peer) nodesconf.Node {
+func (m protocol) record(p *Peer) nodesconf.Node {
 	state := m.lineState(p)
 	n := nodesconf.Node{
 		ID: p.ID, IP: p.IP, Port: p.Port, BusPort: p.BusPort, Hostname: p.Hostname, Nodename: p.Nodename,
@@ -77,25 +47,20 @@ func (m *Machine) record(p *Peer) nodesconf.Node {
 }
 
 // lineState is the part of a record that changes most. Replicas are listed with their primary's epoch.
-func (m *Machine) lineState(p *Peer) nodesconf.State {
+func (m protocol) lineState(p *Peer) nodesconf.State {
 	s := nodesconf.State{
 		Flags: p.Flags, PingSent: p.PingSent, PongReceived: p.PongReceived,
 		ConfigEpoch: p.ConfigEpoch, Connected: p.Connected(),
 	}
 	if p.Primary != nil {
 		s.Primary = p.Primary.ID
-		if !m.defects.Has(defect.ReplicaEpochOwn) {
-			s.ConfigEpoch = p.Primary.ConfigEpoch
-		}
-	}
-	if p.Suspected() && m.defects.Has(defect.SuspectsAsFailed) {
-		s.Flags = s.Flags&^bus.FlagPFail | bus.FlagFail
+		s.ConfigEpoch = p.Primary.ConfigEpoch
 	}
 	return s
 }
 
 // load restores the state from nodes.conf (clusterLoadConfig).
-func (m *Machine) load(f *nodesconf.File) error {
+func (m protocol) load(f *nodesconf.File) error {
 	for i := range f.Nodes {
 		if err := m.loadPeer(&f.Nodes[i]); err != nil {
 			return err
@@ -109,10 +74,6 @@ func (m *Machine) load(f *nodesconf.File) error {
 		n := &f.Nodes[i]
 		p := m.byID.find(&n.ID)
 		m.currentEpoch = max(m.currentEpoch, p.ConfigEpoch)
-		later := slices.ContainsFunc(f.Nodes[i:], func(other nodesconf.Node) bool { return other.ID == n.Primary })
-		if later && m.defects.Has(defect.FileOrderMatters) {
-			continue
-		}
 		if primary := m.byID.find(&n.Primary); primary != nil && primary != p {
 			m.attach(primary, p)
 			if p.ShardID != primary.ShardID {
@@ -126,35 +87,25 @@ func (m *Machine) load(f *nodesconf.File) error {
 			}
 		}
 	}
-	if m.self.slotCount > 0 && m.defects.Has(defect.OldFileClaims) {
-		m.currentEpoch += 100
-		m.self.ConfigEpoch = m.currentEpoch
-	}
 	m.doubtLoaded()
 	own := f.Myself()
 	return errors.Join(m.loadOpen(&m.migrating, own.Migrating), m.loadOpen(&m.importing, own.Importing))
 }
 
 // loadPeer adds the peer of a line. Times are not restored: a time other than zero becomes now.
-func (m *Machine) loadPeer(n *nodesconf.Node) error {
+func (m protocol) loadPeer(n *nodesconf.Node) error {
 	if m.byID.find(&n.ID) != nil {
 		return fmt.Errorf("nodes.conf names node %s twice", n.ID)
 	}
 	p := m.newPeer(n.ID, n.Flags)
 	p.IP, p.BusPort = n.IP, n.BusPort
 	p.Port, p.PlainPort = m.loadPorts(n)
-	if m.defects.Has(defect.BusPortGuessed) {
-		p.BusPort = n.Port + 10000
-	}
 	p.Hostname, p.Nodename, p.extra = n.Hostname, n.Nodename, n.Extra
 	p.Client, p.Zone = n.Client, n.Zone
-	if m.defects.Has(defect.HostnameNotLoaded) {
-		p.Hostname = ""
-	}
-	if !n.ShardID.IsZero() || m.defects.Has(defect.OldFileOneShard) {
+	if !n.ShardID.IsZero() {
 		p.ShardID = n.ShardID
 	}
-	if !p.IsReplica() || p.IsMyself() && m.defects.Has(defect.RestartTakesEpoch) {
+	if !p.IsReplica() {
 		p.ConfigEpoch = n.ConfigEpoch // a replica's line has its primary's epoch
 	}
 	if n.PingSent != 0 {
@@ -165,9 +116,6 @@ func (m *Machine) loadPeer(n *nodesconf.Node) error {
 	}
 	if p.Failed() {
 		p.failedAt = m.now.Mono
-		if m.defects.Has(defect.SavedFailureStays) {
-			p.failedAt = -never
-		}
 	}
 	if p.IsMyself() {
 		if m.self != nil {
@@ -185,7 +133,7 @@ func (m *Machine) loadPeer(n *nodesconf.Node) error {
 
 // loadPorts returns the client ports of a line, that of the bus's kind (TLS or plain) first. The file may have been
 // written while tls-cluster had the other value.
-func (m *Machine) loadPorts(n *nodesconf.Node) (port, other uint16) {
+func (m protocol) loadPorts(n *nodesconf.Node) (port, other uint16) {
 	plain, secured := n.Port, n.TLSPort
 	if n.HasTCPPort || m.options.TLS && !n.HasTLSPort {
 		plain, secured = n.TCPPort, n.Port
@@ -196,7 +144,7 @@ func (m *Machine) loadPorts(n *nodesconf.Node) (port, other uint16) {
 	return plain, secured
 }
 
-func (m *Machine) loadOpen(slots *openSlots, list []nodesconf.Open) error {
+func (m protocol) loadOpen(slots *openSlots, list []nodesconf.Open) error {
 	for _, o := range list {
 		p := m.byID.find(&o.Node)
 		if p == nil {

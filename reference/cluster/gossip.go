@@ -1,11 +1,8 @@
 package cluster
 
 import (
-	"math/bits"
-
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 const (
@@ -30,10 +27,7 @@ const (
 
 // appendGossip adds entries for some random nodes and for all nodes in PFAIL, so that failure reports spread fast
 // (docs/protocol/failure-detection.md). The receiver gets no entry about itself.
-func (m *Machine) appendGossip(f *bus.Frame, receiver *Peer) {
-	if m.defects.Has(defect.NoGossip) {
-		return
-	}
+func (m protocol) appendGossip(f *bus.Frame, receiver *Peer) {
 	m.pings++
 	fresh := len(m.peers) - 2 // without ourselves and the receiver
 	percent := m.options.GossipPercent
@@ -43,8 +37,7 @@ func (m *Machine) appendGossip(f *bus.Frame, receiver *Peer) {
 	wanted := min(max(len(m.peers)*percent/100, gossipMin), fresh)
 	for draws := gossipDraws * wanted; draws > 0 && fresh > 0 && len(f.Gossip) < wanted; draws-- {
 		p := m.peers[m.rand.IntN(len(m.peers))]
-		if p == m.self || p == receiver || p.gossipedIn == m.pings ||
-			p.Suspected() && !m.defects.Has(defect.SuspectsLeftOut) {
+		if p == m.self || p == receiver || p.gossipedIn == m.pings || p.Suspected() {
 			continue
 		}
 		if !isGossipable(p) || p.outbound == nil && p.slotCount == 0 {
@@ -54,9 +47,6 @@ func (m *Machine) appendGossip(f *bus.Frame, receiver *Peer) {
 		p.gossipedIn = m.pings
 		f.Gossip = append(f.Gossip, gossipOf(p))
 		fresh--
-	}
-	if m.defects.Has(defect.SuspectsLeftOut) {
-		return
 	}
 	for i, left := 0, m.suspects; i < len(m.peers) && left > 0; i++ {
 		if p := m.peers[i]; p.Suspected() && isGossipable(p) {
@@ -80,7 +70,7 @@ func seconds(t clock.Millis) uint32 { return uint32(t / 1000) }
 
 // learnGossip applies a gossip section. With a nil sender, an unknown node, it adds no nodes and no failure reports. As
 // in Redis 7.4, one malformed id invalidates the whole section.
-func (m *Machine) learnGossip(sender *Peer, f *bus.Frame) {
+func (m protocol) learnGossip(sender *Peer, f *bus.Frame) {
 	m.gossiped = m.gossiped[:0]
 	for i := range f.Gossip {
 		p := m.byID.find(&f.Gossip[i].ID)
@@ -97,16 +87,13 @@ func (m *Machine) learnGossip(sender *Peer, f *bus.Frame) {
 		if p == nil {
 			continue
 		}
-		if sender != nil && (sender.IsPrimary() || m.defects.Has(defect.ReplicasAccuse)) && p != m.self {
+		if sender != nil && sender.IsPrimary() && p != m.self {
 			m.learnReport(sender, p, g.Flags)
 		}
 		if g.Flags&downFlags != 0 {
 			continue
 		}
 		m.learnPong(p, g)
-		if m.defects.Has(defect.HearsayCountsAsPong) {
-			m.setPingSent(p, 0, 0)
-		}
 		if p.down() {
 			m.learnNewAddress(p, g)
 		}
@@ -115,14 +102,11 @@ func (m *Machine) learnGossip(sender *Peer, f *bus.Frame) {
 
 // learnPeer adds a node named by a known sender. There is no handshake, as another node may listen at the address by
 // now: the reply must come from the node with this id, which learns of us by gossip as well.
-func (m *Machine) learnPeer(sender *Peer, g *bus.Gossip) {
+func (m protocol) learnPeer(sender *Peer, g *bus.Gossip) {
 	ip := plainText(g.IP)
-	lost := g.Flags.Has(bus.FlagNoAddr) && !m.defects.Has(defect.LostAddressLearned)
+	lost := g.Flags.Has(bus.FlagNoAddr)
 	if sender == nil || ip == "" || lost || len(m.peers) >= peersMax ||
 		m.blacklist.has(g.ID, m.now.Mono) {
-		return
-	}
-	if m.defects.Has(defect.GossipIntroduces) && m.startHandshake(ip, g.Port, g.BusPort, bus.FlagMeet) != nil {
 		return
 	}
 	p := m.newPeer(g.ID, g.Flags&(gossipedFlags&^roleFlags)|oneRole(g.Flags))
@@ -132,22 +116,18 @@ func (m *Machine) learnPeer(sender *Peer, g *bus.Gossip) {
 }
 
 // learnNewAddress takes an address from gossip if we cannot reach the node and the sender can.
-func (m *Machine) learnNewAddress(p *Peer, g *bus.Gossip) {
-	if ip := plainText(g.IP); ip != "" && !g.Flags.Has(bus.FlagNoAddr) && !isAt(p, ip, g) &&
-		!m.defects.Has(defect.NewAddressIgnored) {
+func (m protocol) learnNewAddress(p *Peer, g *bus.Gossip) {
+	if ip := plainText(g.IP); ip != "" && !g.Flags.Has(bus.FlagNoAddr) && !isAt(p, ip, g) {
 		m.moveTo(p, ip, g.Port, g.PlainPort, g.BusPort)
-		if m.defects.Has(defect.GossipPortSwapped) {
-			p.Port = bits.ReverseBytes16(p.Port)
-		}
 	}
 }
 
 // learnPong takes the time of the last pong from gossip, which saves a ping. A node that is down for us has to be
 // pinged, as only its own pong clears the flag.
-func (m *Machine) learnPong(p *Peer, g *bus.Gossip) {
+func (m protocol) learnPong(p *Peer, g *bus.Gossip) {
 	at := clock.Millis(g.PongReceivedSeconds) * 1000
 	if !p.down() && p.PingSent == 0 && at > p.PongReceived &&
-		(at <= m.now.Wall+gossipTolerance || m.defects.Has(defect.FuturePongsBelieved)) && m.countReports(p) == 0 {
+		at <= m.now.Wall+gossipTolerance && m.countReports(p) == 0 {
 		m.setPongReceived(p, at, m.now.Mono-(m.now.Wall-at))
 	}
 }

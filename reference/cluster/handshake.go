@@ -6,7 +6,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -15,18 +14,11 @@ import (
 // real id.
 
 // Meet starts a handshake with the node at ip. It is no error if one is in progress (clusterStartHandshake).
-func (m *Machine) Meet(now clock.Instant, ip string, port, busPort int) error {
+func (m protocol) Meet(now clock.Instant, ip string, port, busPort int) error {
 	m.now = now
 	addr, err := netip.ParseAddr(ip)
-	if err != nil || addr.Zone() != "" || !isPort(port) ||
-		!isPort(busPort) && !m.defects.Has(defect.BusPortUnchecked) {
-		if m.defects.Has(defect.MeetErrorBare) {
-			return ReplyError("Invalid node address specified")
-		}
+	if err != nil || addr.Zone() != "" || !isPort(port) || !isPort(busPort) {
 		return ReplyError(fmt.Sprintf("Invalid node address specified: %s:%d", ip, port))
-	}
-	if m.defects.Has(defect.MeetBusPortIgnored) {
-		busPort = port + 10000
 	}
 	m.startHandshake(addr.String(), uint16(port), uint16(busPort), bus.FlagMeet)
 	return nil
@@ -44,14 +36,13 @@ const (
 )
 
 // startHandshake adds a peer in handshake, unless there is one at this address. It returns nil if there are too many.
-func (m *Machine) startHandshake(ip string, port, busPort uint16, flags bus.Flags) *Peer {
+func (m protocol) startHandshake(ip string, port, busPort uint16, flags bus.Flags) *Peer {
 	handshakes := 0
 	for _, p := range m.peers {
 		if !p.InHandshake() {
 			continue
 		}
-		if !m.defects.Has(defect.MeetsTwice) && p.IP == ip && p.Port == port && p.BusPort == busPort ||
-			m.defects.Has(defect.MeetsOneAtATime) && p.IP == ip {
+		if p.IP == ip && p.Port == port && p.BusPort == busPort {
 			return p
 		}
 		handshakes++
@@ -67,7 +58,7 @@ func (m *Machine) startHandshake(ip string, port, busPort uint16, flags bus.Flag
 
 // acceptMeet starts our side of a handshake after MEET from an unknown node. Its gossip may update known nodes but adds
 // none, as the sender is not known yet.
-func (m *Machine) acceptMeet(l *link, f *bus.Frame) {
+func (m protocol) acceptMeet(l *link, f *bus.Frame) {
 	if ip := senderIP(l, f); ip != "" {
 		if p := m.startHandshake(ip, f.Port, f.BusPort, 0); p != nil {
 			p.PlainPort = f.PlainPort
@@ -78,25 +69,20 @@ func (m *Machine) acceptMeet(l *link, f *bus.Frame) {
 
 // checkSender compares the id of the node that replies on our own link with the expected one, and completes handshakes.
 // It reports whether to process the frame further.
-func (m *Machine) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
+func (m protocol) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
 	p := l.peer
 	switch {
 	case !p.InHandshake() && p.ID == f.Sender:
-		return true
-	case !p.InHandshake() && m.defects.Has(defect.AnybodyAnswers):
 		return true
 	case !p.InHandshake():
 		m.clearAddress(p)
 		return false
 	case sender != nil: // a known node, perhaps at a new address
-		if !m.defects.Has(defect.MeetKeepsAddress) {
-			m.learnAddress(sender, l, f)
-		}
+		m.learnAddress(sender, l, f)
 		m.removePeer(p)
 		return false
 	// the sender has a malformed id, or the random one of another handshake
-	case !f.Sender.Valid(), p.ID != f.Sender && m.byID.find(&f.Sender) != nil,
-		m.defects.Has(defect.ForgottenStayOut) && m.blacklist.has(f.Sender, m.now.Mono):
+	case !f.Sender.Valid(), p.ID != f.Sender && m.byID.find(&f.Sender) != nil:
 		m.removePeer(p)
 		return false
 	}
@@ -113,7 +99,7 @@ func (m *Machine) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
 
 // clearAddress marks p as NOADDR because another node replies at its address. It stays so until p contacts us or is
 // forgotten.
-func (m *Machine) clearAddress(p *Peer) {
+func (m protocol) clearAddress(p *Peer) {
 	m.note(AddressLost, p, 0, "")
 	m.setFlags(p, bus.FlagNoAddr, 0)
 	p.IP, p.Port, p.PlainPort, p.BusPort = "", 0, 0, 0
@@ -127,7 +113,7 @@ func (m *Machine) clearAddress(p *Peer) {
 
 // learnAddress takes a known node's address from a frame (nodeUpdateAddressIfNeeded). Frames on our outbound link are
 // ignored: we dialled that address.
-func (m *Machine) learnAddress(p *Peer, l *link, f *bus.Frame) {
+func (m protocol) learnAddress(p *Peer, l *link, f *bus.Frame) {
 	ip := senderIP(l, f)
 	if l == p.outbound || ip == "" {
 		return
@@ -136,32 +122,25 @@ func (m *Machine) learnAddress(p *Peer, l *link, f *bus.Frame) {
 		return
 	}
 	m.moveTo(p, ip, f.Port, f.PlainPort, f.BusPort)
-	if !m.defects.Has(defect.NewAddressNotSaved) {
-		m.save(false)
-	}
+	m.save(false)
 	m.wantState = true
 }
 
 // moveTo stores a new address and closes the link to the old one. If the node is our primary, replication moves too.
-func (m *Machine) moveTo(p *Peer, ip string, port, plainPort, busPort uint16) {
+func (m protocol) moveTo(p *Peer, ip string, port, plainPort, busPort uint16) {
 	p.IP, p.Port, p.PlainPort, p.BusPort = ip, port, plainPort, busPort
 	m.hangUp(p.outbound)
-	if !m.defects.Has(defect.MovedStaysLost) {
-		m.setFlags(p, 0, bus.FlagNoAddr)
-	}
+	m.setFlags(p, 0, bus.FlagNoAddr)
 	m.note(AddressChanged, p, 0, fmt.Sprintf("now %s:%d", ip, port))
 	m.changed()
-	if m.self.Primary == p && !m.defects.Has(defect.OldPortFollowed) {
+	if m.self.Primary == p {
 		m.follow()
 	}
 }
 
 // learnOwnIP takes our own address from the link that a MEET came in on, because the cluster reaches us there. While we
 // have no address, a ping is enough.
-func (m *Machine) learnOwnIP(l *link, t bus.Type) {
-	if t != bus.TypeMeet && m.defects.Has(defect.OwnIPOnlyByMeet) {
-		return
-	}
+func (m protocol) learnOwnIP(l *link, t bus.Type) {
 	if m.options.AnnounceIP != "" || l.localIP == "" || l.localIP == m.self.IP {
 		return
 	}

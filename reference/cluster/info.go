@@ -4,11 +4,10 @@ import (
 	"fmt"
 
 	"github.com/clusterspec/clusterspec/reference/bus"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // AppendInfo appends the text of CLUSTER INFO (docs/protocol/topology.md).
-func (m *Machine) AppendInfo(dst []byte) []byte {
+func (m protocol) AppendInfo(dst []byte) []byte {
 	var assigned, suspected, failed int
 	var nodes, voters [2]int // in PFAIL and in FAIL
 	for _, p := range m.peers {
@@ -27,11 +26,8 @@ func (m *Machine) AppendInfo(dst []byte) []byte {
 		}
 	}
 	ok := assigned - suspected - failed
-	if m.defects.Has(defect.InfoCountsFailed) {
-		ok = assigned
-	}
 	epoch := m.self.ConfigEpoch
-	if m.self.Primary != nil && !m.defects.Has(defect.ReplicaEpochOwn) {
+	if m.self.Primary != nil {
 		epoch = m.self.Primary.ConfigEpoch
 	}
 	dst = fmt.Appendf(dst, "cluster_state:%s\r\n", m.state())
@@ -48,10 +44,8 @@ func (m *Machine) AppendInfo(dst []byte) []byte {
 	dst = fmt.Appendf(dst, "cluster_size:%d\r\n", m.size)
 	dst = fmt.Appendf(dst, "cluster_current_epoch:%d\r\n", m.currentEpoch)
 	dst = fmt.Appendf(dst, "cluster_my_epoch:%d\r\n", epoch)
-	if !m.defects.Has(defect.BusUncounted) {
-		dst = m.appendCounters(dst, "sent", &m.stats.Sent)
-		dst = m.appendCounters(dst, "received", &m.stats.Received)
-	}
+	dst = m.appendCounters(dst, "sent", &m.stats.Sent)
+	dst = m.appendCounters(dst, "received", &m.stats.Received)
 	if m.options.CountsNodes {
 		dst = appendBytes(dst, "", [2]uint64{m.stats.SentBytes, m.stats.ReceivedBytes})
 		dst = appendBytes(dst, "pubsub_", m.stats.PubSub)
@@ -67,23 +61,13 @@ func appendBytes(dst []byte, of string, bytes [2]uint64) []byte {
 }
 
 // appendCounters appends the non-zero counters of one direction, and their sum.
-func (m *Machine) appendCounters(dst []byte, direction string, counters *[bus.TypeCount]uint64) []byte {
+func (m protocol) appendCounters(dst []byte, direction string, counters *[bus.TypeCount]uint64) []byte {
 	var sum uint64
 	for t, n := range counters {
-		if bus.Type(t) == bus.TypePublishShard && m.defects.Has(defect.ShardMessagesUncounted) {
-			continue
-		}
-		if (bus.Type(t) == bus.TypePublish || bus.Type(t) == bus.TypePublishShard) &&
-			m.defects.Has(defect.PublishedUncounted) {
-			continue
-		}
 		sum += n
 		if n > 0 {
 			dst = fmt.Appendf(dst, "cluster_stats_messages_%v_%s:%d\r\n", bus.Type(t), direction, n)
 		}
-	}
-	if m.defects.Has(defect.BusWithoutSum) {
-		sum = 0
 	}
 	return fmt.Appendf(dst, "cluster_stats_messages_%s:%d\r\n", direction, sum)
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // LinkID identifies a connection of the bus. Ids are never reused.
@@ -31,7 +30,7 @@ type LinkInfo struct {
 }
 
 // Accepted reports a new connection to our bus port, with the IP addresses of both ends.
-func (m *Machine) Accepted(now clock.Instant, remoteIP, localIP string) LinkID {
+func (m protocol) Accepted(now clock.Instant, remoteIP, localIP string) LinkID {
 	m.now = now
 	l := m.newLink()
 	l.connected, l.remoteIP, l.localIP = true, remoteIP, localIP
@@ -39,7 +38,7 @@ func (m *Machine) Accepted(now clock.Instant, remoteIP, localIP string) LinkID {
 }
 
 // Connected reports that a Dial succeeded; localIP is our end's address (clusterLinkConnectHandler).
-func (m *Machine) Connected(now clock.Instant, id LinkID, localIP string) {
+func (m protocol) Connected(now clock.Instant, id LinkID, localIP string) {
 	m.now = now
 	l := m.links[id]
 	if l == nil || l.connected {
@@ -55,13 +54,13 @@ func (m *Machine) Connected(now clock.Instant, id LinkID, localIP string) {
 	}
 	oldest, oldestAt := p.PingSent, p.pingSentAt
 	m.sendPing(l, bus.TypePing)
-	if oldest != 0 && !m.defects.Has(defect.ReconnectRestartsClock) {
+	if oldest != 0 {
 		m.setPingSent(p, oldest, oldestAt) // a new connection must not restart the node timeout
 	}
 }
 
 // Closed reports that a link ended or a Dial failed. The next cron dials again.
-func (m *Machine) Closed(now clock.Instant, id LinkID) {
+func (m protocol) Closed(now clock.Instant, id LinkID) {
 	m.now = now
 	l := m.links[id]
 	if l == nil {
@@ -77,13 +76,13 @@ func (m *Machine) Closed(now clock.Instant, id LinkID) {
 }
 
 // Overflowed reports a link that was closed because its send buffer exceeded cluster-link-sendbuf-limit.
-func (m *Machine) Overflowed(now clock.Instant, id LinkID) {
+func (m protocol) Overflowed(now clock.Instant, id LinkID) {
 	m.stats.LinksOverflowed++
 	m.Closed(now, id)
 }
 
 // Links lists the links to known nodes: for each peer the outbound link, then the inbound one.
-func (m *Machine) Links() []LinkInfo {
+func (m protocol) Links() []LinkInfo {
 	var infos []LinkInfo
 	for _, p := range m.peers {
 		for _, l := range []*link{p.outbound, p.inbound} {
@@ -95,7 +94,7 @@ func (m *Machine) Links() []LinkInfo {
 	return infos
 }
 
-func (m *Machine) newLink() *link {
+func (m protocol) newLink() *link {
 	m.lastLink++
 	l := &link{id: m.lastLink, createdAt: m.now}
 	m.links[l.id] = l
@@ -103,7 +102,7 @@ func (m *Machine) newLink() *link {
 }
 
 // dial opens our outbound link to a peer.
-func (m *Machine) dial(p *Peer) {
+func (m protocol) dial(p *Peer) {
 	if p.IP == "" || p.BusPort == 0 {
 		m.dialFailed(p)
 		return
@@ -116,31 +115,27 @@ func (m *Machine) dial(p *Peer) {
 }
 
 // dialFailed starts the node timeout for a peer that cannot be pinged.
-func (m *Machine) dialFailed(p *Peer) {
-	if m.defects.Has(defect.RefusingNotSuspected) {
-		m.setPingSent(p, 0, 0)
-		return
-	}
+func (m protocol) dialFailed(p *Peer) {
 	if p.PingSent == 0 {
 		m.setPingSent(p, m.now.Wall, m.now.Mono)
 	}
 }
 
 // setPingSent stores the time of the oldest unanswered ping on both clocks; 0: none.
-func (m *Machine) setPingSent(p *Peer, wall, mono clock.Millis) {
+func (m protocol) setPingSent(p *Peer, wall, mono clock.Millis) {
 	p.PingSent, p.pingSentAt = wall, mono
 	m.lineChanged(p)
 }
 
 // setPongReceived stores the time of the last pong on both clocks.
-func (m *Machine) setPongReceived(p *Peer, wall, mono clock.Millis) {
+func (m protocol) setPongReceived(p *Peer, wall, mono clock.Millis) {
 	p.PongReceived, p.pongReceivedAt = wall, mono
 	m.lineChanged(p)
 }
 
 // adopt assigns an accepted link to the node that sends on it, in place of an older one
 // (setClusterNodeToInboundClusterLink).
-func (m *Machine) adopt(l *link, p *Peer) {
+func (m protocol) adopt(l *link, p *Peer) {
 	if l.peer == p {
 		return
 	}
@@ -152,7 +147,7 @@ func (m *Machine) adopt(l *link, p *Peer) {
 }
 
 // hangUp closes a link; nil is allowed.
-func (m *Machine) hangUp(l *link) {
+func (m protocol) hangUp(l *link) {
 	if l == nil {
 		return
 	}
@@ -160,7 +155,7 @@ func (m *Machine) hangUp(l *link) {
 	m.dropLink(l)
 }
 
-func (m *Machine) dropLink(l *link) {
+func (m protocol) dropLink(l *link) {
 	delete(m.links, l.id)
 	switch p := l.peer; {
 	case p == nil:

@@ -117,7 +117,7 @@ func (n Note) String() string {
 		"{detail}", n.Detail).Replace(n.Kind.String())
 }
 
-func (m *Machine) note(kind NoteKind, p *Peer, epoch uint64, detail string) {
+func (m protocol) note(kind NoteKind, p *Peer, epoch uint64, detail string) {
 	n := Note{Kind: kind, Epoch: epoch, Detail: detail}
 	if p != nil {
 		n.Peer, n.Name = p.ID, p.name()

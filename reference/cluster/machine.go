@@ -7,7 +7,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -16,7 +15,6 @@ type Machine struct {
 	options       Options
 	data          Data
 	rand          *rand.Rand
-	defects       defect.Set
 	port, busPort uint16        // ports we listen on, whatever is announced
 	tlsPort       uint16        // likewise; 0: none
 	now           clock.Instant // time of the current input
@@ -32,7 +30,6 @@ type Machine struct {
 	notClaiming          slot.Set // slots that their owner no longer claims (docs/protocol/claims.md)
 	migrating, importing openSlots
 	served               slot.Set // slots of our shard at the last BeforeSleep
-	servedBy             *Peer    // their owner
 	released             slot.Set // slots taken from any owner since then
 	servedVersion        uint64   // version at the last BeforeSleep
 
@@ -44,8 +41,6 @@ type Machine struct {
 	minorityAt   clock.Millis // when we last could not reach a majority
 	election     election
 	manual       manual
-	claimsPaused bool // set by a defect: headers say PAUSED
-	staysDown    bool // set by a defect: the cron does not update the state
 	replicating  bool // a Follow is in effect
 	changedShard bool // we replicate a primary of another shard, and no Follow has said so yet
 
@@ -67,7 +62,12 @@ type Machine struct {
 	stats                 Stats
 	version               uint64
 	nodesText             nodesText
+
+	faults
 }
+
+// protocol has the rules: the methods of a Machine. See "Deliberate errors" in doc.go for why it is a type of its own.
+type protocol struct{ *Machine }
 
 // New creates the machine of a node that starts or restarts at now.
 func New(cfg Config, now clock.Instant) (*Machine, error) {
@@ -75,7 +75,7 @@ func New(cfg Config, now clock.Instant) (*Machine, error) {
 		return nil, errors.New("starting the cluster machine: Config.Data and Config.Rand must be set")
 	}
 	m := &Machine{
-		options: cfg.Options, data: cfg.Data, rand: cfg.Rand, defects: cfg.Defects,
+		options: cfg.Options, data: cfg.Data, rand: cfg.Rand, faults: faults{defects: cfg.Defects},
 		port: cfg.Port, busPort: cfg.BusPort, tlsPort: cfg.TLSPort, now: now,
 		links:     make(map[LinkID]*link),
 		startedAt: never, minorityAt: never, nextCron: now.Mono,
@@ -91,19 +91,22 @@ func New(cfg Config, now clock.Instant) (*Machine, error) {
 	if cfg.IP != "" {
 		m.self.IP = cfg.IP
 	}
-	if m.self.Port == 0 || !m.defects.Has(defect.RestartKeepsPort) {
-		m.announce()
-	}
-	m.served = m.shardSlots()
-	m.wantState = true
+	m.begin()
 	return m, nil
 }
 
+// begin announces our address, and has the first turn decide the state of the cluster.
+func (m protocol) begin() {
+	m.announce()
+	m.served = m.shardSlots()
+	m.wantState = true
+}
+
 // Options returns the settings.
-func (m *Machine) Options() Options { return m.options }
+func (m protocol) Options() Options { return m.options }
 
 // SetOptions changes the settings, for CONFIG SET.
-func (m *Machine) SetOptions(o Options, now clock.Instant) {
+func (m protocol) SetOptions(o Options, now clock.Instant) {
 	m.now = now
 	if o.AnnounceIP == "" && m.options.AnnounceIP != "" {
 		m.self.IP = "" // learn it again (clusterUpdateMyselfIp)
@@ -113,7 +116,6 @@ func (m *Machine) SetOptions(o Options, now clock.Instant) {
 			p.Port, p.PlainPort = p.PlainPort, p.Port
 		}
 	}
-	m.keepOldOptions(&o)
 	m.options = o
 	m.announce()
 	m.changed()
@@ -121,27 +123,11 @@ func (m *Machine) SetOptions(o Options, now clock.Instant) {
 	m.wantState = true
 }
 
-// keepOldOptions implements the defects that ignore changed settings.
-func (m *Machine) keepOldOptions(o *Options) {
-	if m.defects.Has(defect.NodeTimeoutOnce) {
-		o.NodeTimeout = m.options.NodeTimeout
-	}
-	if m.defects.Has(defect.NoFailoverStays) {
-		o.ReplicaNoFailover = o.ReplicaNoFailover || m.options.ReplicaNoFailover
-	}
-	if m.defects.Has(defect.AnnouncedPortOnce) {
-		o.AnnouncePort = m.options.AnnouncePort
-	}
-	if m.defects.Has(defect.CoverageOnce) {
-		o.RequireFullCoverage = m.options.RequireFullCoverage
-	}
-}
-
 // ListensOn changes the client port without TLS, and announces it.
-func (m *Machine) ListensOn(port uint16) { m.ListensAt(port, m.tlsPort) }
+func (m protocol) ListensOn(port uint16) { m.ListensAt(port, m.tlsPort) }
 
 // ListensAt changes both client ports, and announces them.
-func (m *Machine) ListensAt(port, tlsPort uint16) {
+func (m protocol) ListensAt(port, tlsPort uint16) {
 	m.port, m.tlsPort = port, tlsPort
 	m.announce()
 	m.changed()
@@ -149,13 +135,13 @@ func (m *Machine) ListensAt(port, tlsPort uint16) {
 }
 
 // announce updates our own entry from the options.
-func (m *Machine) announce() {
+func (m protocol) announce() {
 	p, o := m.self, &m.options
-	if o.AnnounceIP != "" && !m.defects.Has(defect.AnnounceIPIgnored) {
+	if o.AnnounceIP != "" {
 		p.IP = o.AnnounceIP
 	}
 	p.Port, p.PlainPort, p.BusPort = m.port, m.tlsPort, m.busPort
-	if o.AnnouncePort != 0 && !m.defects.Has(defect.AnnouncePortIgnored) {
+	if o.AnnouncePort != 0 {
 		p.Port = o.AnnouncePort
 	}
 	if o.AnnounceTLSPort != 0 {
@@ -164,17 +150,11 @@ func (m *Machine) announce() {
 	if o.TLS {
 		p.Port, p.PlainPort = p.PlainPort, p.Port
 	}
-	if m.defects.Has(defect.OwnBusPortGuessed) {
-		p.BusPort = m.port + 10000
-	}
-	if o.AnnounceBusPort != 0 && !m.defects.Has(defect.BusPortNotAnnounced) {
+	if o.AnnounceBusPort != 0 {
 		p.BusPort = o.AnnounceBusPort
 	}
 	p.Hostname, p.Nodename = o.AnnounceHostname, o.AnnounceNodename
 	p.Client, p.Zone = o.AnnounceClient, plainText(o.Zone)
-	if m.defects.Has(defect.HostnamesCut) {
-		p.Hostname = p.Hostname[:min(len(p.Hostname), 46)]
-	}
 	if o.ReplicaNoFailover {
 		m.setFlags(p, bus.FlagNoFailover, 0)
 	} else {
@@ -183,7 +163,7 @@ func (m *Machine) announce() {
 }
 
 // PortFor is the client port that a node announces, with TLS or without.
-func (m *Machine) PortFor(p *Peer, secured bool) uint16 {
+func (m protocol) PortFor(p *Peer, secured bool) uint16 {
 	switch {
 	case secured && p.Client.TLSPort != 0:
 		return p.Client.TLSPort
@@ -195,7 +175,7 @@ func (m *Machine) PortFor(p *Peer, secured bool) uint16 {
 
 // ClientPort is the port where other nodes connect as clients, with TLS or without. If a node is not known to have such
 // a port, it is the one that it has.
-func (m *Machine) ClientPort(p *Peer, secured bool) uint16 {
+func (m protocol) ClientPort(p *Peer, secured bool) uint16 {
 	if secured == m.options.TLS || p.PlainPort == 0 {
 		return p.Port
 	}
@@ -203,12 +183,12 @@ func (m *Machine) ClientPort(p *Peer, secured bool) uint16 {
 }
 
 // Secured reports whether the bus uses TLS.
-func (m *Machine) Secured() bool { return m.options.TLS }
+func (m protocol) Secured() bool { return m.options.TLS }
 
 // BeforeSleep does the work that the inputs of the turn left, and emits Save if nodes.conf must be written
 // (clusterBeforeSleep). Redis saves the epoch of an election one turn after the vote request; here it happens in the
 // same turn.
-func (m *Machine) BeforeSleep(now clock.Instant) {
+func (m protocol) BeforeSleep(now clock.Instant) {
 	m.now = now
 	m.continueManual()
 	for m.wantFailover {
@@ -219,39 +199,38 @@ func (m *Machine) BeforeSleep(now clock.Instant) {
 		m.updateState()
 	}
 	m.noteSlotsGone()
-	late := m.defects.Has(defect.SavesLate) && m.now.Mono+cronInterval != m.nextCron
-	if m.wantSave && !late && !(m.defects.Has(defect.SavesOnce) && len(m.peers) > 1) {
+	if m.wantSave {
 		m.emit(Save{Sync: m.wantSync})
 		m.wantSave, m.wantSync = false, false
 	}
 }
 
 // save has nodes.conf written in this turn.
-func (m *Machine) save(sync bool) {
+func (m protocol) save(sync bool) {
 	m.wantSave = true
 	m.wantSync = m.wantSync || sync
 }
 
 // changed increments Version. For smaller changes see restated.
-func (m *Machine) changed() { m.version++ }
+func (m protocol) changed() { m.version++ }
 
 // Myself returns our own node.
-func (m *Machine) Myself() *Peer { return m.self }
+func (m protocol) Myself() *Peer { return m.self }
 
 // Peers lists all nodes, including ourselves and those in handshake. The order changes only when nodes are added or
 // removed. The slice is read-only and valid until the next input.
-func (m *Machine) Peers() []*Peer { return m.peers }
+func (m protocol) Peers() []*Peer { return m.peers }
 
 // Peer finds a node by its id, or returns nil.
-func (m *Machine) Peer(id bus.NodeID) *Peer { return m.byID.find(&id) }
+func (m protocol) Peer(id bus.NodeID) *Peer { return m.byID.find(&id) }
 
 // CurrentEpoch is the highest epoch seen in the cluster.
-func (m *Machine) CurrentEpoch() uint64 { return m.currentEpoch }
+func (m protocol) CurrentEpoch() uint64 { return m.currentEpoch }
 
 // LastVoteEpoch is the epoch of our last vote.
-func (m *Machine) LastVoteEpoch() uint64 { return m.lastVoteEpoch }
+func (m protocol) LastVoteEpoch() uint64 { return m.lastVoteEpoch }
 
 // Version grows whenever CLUSTER NODES, SLOTS, SHARDS or a redirect may have changed. It ignores times, link states,
 // PFAIL and replication offsets, except that an offset becomes zero or is no longer zero: SLOTS hides replicas without
 // one.
-func (m *Machine) Version() uint64 { return m.version }
+func (m protocol) Version() uint64 { return m.version }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Manual failover (docs/protocol/manual-failover.md). The replica sends MFSTART and the primary pauses writes. Its
@@ -51,10 +50,10 @@ func (f FailoverMode) String() string {
 
 // Failover starts to replace our primary by this replica. It returns at once; the failover continues in this and later
 // turns.
-func (m *Machine) Failover(now clock.Instant, mode FailoverMode) error {
+func (m protocol) Failover(now clock.Instant, mode FailoverMode) error {
 	m.now = now
 	primary := m.self.Primary
-	asks := mode == FailoverAgreed || mode == FailoverForce && m.defects.Has(defect.ForceNeedsPrimary)
+	asks := mode == FailoverAgreed
 	switch {
 	case m.self.IsPrimary():
 		return ReplyError("You should send CLUSTER FAILOVER to a replica")
@@ -62,9 +61,6 @@ func (m *Machine) Failover(now clock.Instant, mode FailoverMode) error {
 		return ReplyError("I'm a replica but my master is unknown to me")
 	case asks && (primary.Failed() || primary.outbound == nil):
 		return ReplyError("Master is down or failed, please use CLUSTER FAILOVER FORCE")
-	}
-	if m.manual.until != 0 && m.defects.Has(defect.SecondHandoverIgnored) {
-		return nil
 	}
 	m.resetManual()
 	if m.options.VotesAnytime || !m.awaitsVotes() {
@@ -75,12 +71,6 @@ func (m *Machine) Failover(now clock.Instant, mode FailoverMode) error {
 	}
 	m.manual.until = m.now.Mono + manualTimeout
 	m.note(ManualStarted, primary, 0, mode.String())
-	switch {
-	case m.defects.Has(defect.TakeoverAsks) && mode == FailoverTakeover:
-		mode = FailoverForce
-	case m.defects.Has(defect.ForceAsksNobody) && mode == FailoverForce:
-		mode = FailoverTakeover
-	}
 	switch mode {
 	case FailoverAgreed:
 		m.sendTo(primary, m.newFrame(bus.TypeMFStart))
@@ -91,50 +81,37 @@ func (m *Machine) Failover(now clock.Instant, mode FailoverMode) error {
 			m.sendVoteRequest() // those who refused may vote now
 		}
 	case FailoverTakeover:
-		if m.defects.Has(defect.TakeoverNextEpoch) {
-			m.setConfigEpoch(primary.ConfigEpoch+1, "takeover")
-		} else if !m.defects.Has(defect.TakeoverWithoutEpoch) {
-			m.bumpWithoutConsensus("takeover")
-		}
+		m.bumpWithoutConsensus("takeover")
 		m.takeOver()
 	}
 	return nil
 }
 
 // Paused reports whether writes are paused because one of our replicas takes over. No pings are sent to replicas then.
-func (m *Machine) Paused() bool { return m.self.IsPrimary() && m.manual.until != 0 }
+func (m protocol) Paused() bool { return m.self.IsPrimary() && m.manual.until != 0 }
 
 // receiveManualStart pauses our writes for one of our replicas, and sends it our offset at once on the same link.
-func (m *Machine) receiveManualStart(l *link, sender *Peer) {
-	if sender.Primary != m.self && !m.defects.Has(defect.AnybodyPauses) || m.defects.Has(defect.MFStartIgnored) {
+func (m protocol) receiveManualStart(l *link, sender *Peer) {
+	if sender.Primary != m.self {
 		return
 	}
 	m.resetManual()
 	m.manual = manual{until: m.now.Mono + manualTimeout, replica: sender}
-	switch {
-	case m.defects.Has(defect.ManualWithoutPause):
-	case m.defects.Has(defect.PauseStays):
-		m.emit(PauseWrites{m.now.Mono + 100*manualPause})
-	default:
-		m.emit(PauseWrites{m.now.Mono + manualPause})
-	}
+	m.emit(PauseWrites{m.now.Mono + manualPause})
 	m.note(ManualPaused, sender, 0, "")
 	m.sendPing(l, bus.TypePing)
 }
 
 // noteFrozenOffset stores the first offset that our primary sends with its writes paused.
-func (m *Machine) noteFrozenOffset(offset uint64) {
-	if offset == 0 && m.defects.Has(defect.HandoverNeedsWrites) {
-		return
-	}
+func (m protocol) noteFrozenOffset(offset uint64) {
 	if m.manual.until != 0 && !m.manual.offsetKnown {
 		m.manual.offset, m.manual.offsetKnown = offset, true
 	}
 }
 
 // continueManual starts the election once we have reached the primary's offset (clusterHandleManualFailover).
-func (m *Machine) continueManual() {
-	complete := m.manual.offset == m.data.ReplicationOffset() || m.defects.Has(defect.HandoverTooEarly)
+func (m protocol) continueManual() {
+	complete := m.manual.offset == m.data.ReplicationOffset()
 	if m.manual.offsetKnown && !m.manual.ready && complete {
 		m.manual.ready = true
 		m.wantFailover = true
@@ -146,23 +123,17 @@ func (m *Machine) continueManual() {
 }
 
 // checkManualTimeout ends a manual failover that takes too long (manualFailoverCheckTimeout).
-func (m *Machine) checkManualTimeout() {
-	if m.manual.until != 0 && m.manual.until < m.now.Mono &&
-		!(m.self.IsReplica() && m.defects.Has(defect.HandoverNeverEnds)) {
+func (m protocol) checkManualTimeout() {
+	if m.manual.until != 0 && m.manual.until < m.now.Mono {
 		m.note(ManualTimedOut, nil, 0, "")
 		m.resetManual()
 	}
 }
 
 // resetManual ends a manual failover and resumes paused writes.
-func (m *Machine) resetManual() {
-	m.claimsPaused = m.Paused() && m.defects.Has(defect.PausedStays)
-	if m.manual.replica != nil && !m.defects.Has(defect.PauseStays) {
+func (m protocol) resetManual() {
+	if m.manual.replica != nil {
 		m.emit(ResumeWrites{})
 	}
-	old := m.manual
 	m.manual = manual{}
-	if m.defects.Has(defect.FirstOffsetStays) {
-		m.manual.offset, m.manual.offsetKnown = old.offset, old.offsetKnown
-	}
 }

@@ -4,13 +4,12 @@ import (
 	"slices"
 
 	"github.com/clusterspec/clusterspec/reference/bus"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // The tables of nodes and replicas. All changes go through these functions.
 
 // newID creates a random id: 40 hexadecimal digits.
-func (m *Machine) newID() bus.NodeID {
+func (m protocol) newID() bus.NodeID {
 	const digits = "0123456789abcdef"
 	var id bus.NodeID
 	for i := range id {
@@ -19,7 +18,7 @@ func (m *Machine) newID() bus.NodeID {
 	return id
 }
 
-func (m *Machine) addPeer(p *Peer) {
+func (m protocol) addPeer(p *Peer) {
 	m.peers = append(m.peers, p)
 	m.byID.add(p)
 	m.changed()
@@ -27,25 +26,17 @@ func (m *Machine) addPeer(p *Peer) {
 
 // removePeer removes a node and all references to it: its slots have no owner and its replicas no known primary
 // (clusterDelNode).
-func (m *Machine) removePeer(p *Peer) {
-	if !m.defects.Has(defect.ForgottenStayTarget) {
-		m.migrating.removePeer(p)
-	}
+func (m protocol) removePeer(p *Peer) {
+	m.migrating.removePeer(p)
 	m.importing.removePeer(p)
-	if !m.defects.Has(defect.ForgottenKeepsSlots) {
-		m.unbindAll(p)
-	}
+	m.unbindAll(p)
 	for _, other := range m.peers {
-		if !m.defects.Has(defect.ForgottenAccuse) {
-			other.removeReport(p)
-		}
+		other.removeReport(p)
 	}
-	for len(p.Replicas) > 0 && !m.defects.Has(defect.ForgetLeavesReplicas) {
+	for len(p.Replicas) > 0 {
 		m.detach(p.Replicas[0])
 	}
-	if !m.defects.Has(defect.ForgottenReplicaListed) {
-		m.detach(p)
-	}
+	m.detach(p)
 	if m.manual.replica == p {
 		m.resetManual()
 	}
@@ -57,14 +48,14 @@ func (m *Machine) removePeer(p *Peer) {
 }
 
 // rename sets the real id of a node at the end of a handshake (clusterRenameNode).
-func (m *Machine) rename(p *Peer, id bus.NodeID) {
+func (m protocol) rename(p *Peer, id bus.NodeID) {
 	m.byID.remove(p.ID)
 	p.ID = id
 	m.byID.add(p)
 	m.changed()
 }
 
-func (m *Machine) setFlags(p *Peer, set, clear bus.Flags) {
+func (m protocol) setFlags(p *Peer, set, clear bus.Flags) {
 	flags := p.Flags&^clear | set
 	switch p.Flags ^ flags {
 	case 0:
@@ -78,9 +69,9 @@ func (m *Machine) setFlags(p *Peer, set, clear bus.Flags) {
 
 // attach makes r a replica of primary (clusterNodeAddSlave). A primary that had a replica may get others by replica
 // migration.
-func (m *Machine) attach(primary, r *Peer) {
+func (m protocol) attach(primary, r *Peer) {
 	m.detach(r)
-	r.Primary, primary.promoted = primary, false
+	r.Primary = primary
 	at, _ := slices.BinarySearchFunc(primary.Replicas, r, func(a, b *Peer) int { return a.ID.Compare(b.ID) })
 	// sorted by id, so that all nodes list them in the same order
 	primary.Replicas = slices.Insert(primary.Replicas, at, r)
@@ -89,7 +80,7 @@ func (m *Machine) attach(primary, r *Peer) {
 }
 
 // detach removes r from the replicas of its primary, if it has one (clusterNodeRemoveSlave).
-func (m *Machine) detach(r *Peer) {
+func (m protocol) detach(r *Peer) {
 	primary := r.Primary
 	if primary == nil {
 		return
@@ -104,7 +95,7 @@ func (m *Machine) detach(r *Peer) {
 
 // setShardID sets the shard id of a node and its replicas: 7.2 does not load a nodes.conf in which they differ
 // (updateShardId). It does not recurse, as two nodes can briefly be each other's replica.
-func (m *Machine) setShardID(p *Peer, id bus.NodeID) {
+func (m protocol) setShardID(p *Peer, id bus.NodeID) {
 	m.moveToShard(p, id)
 	for _, r := range p.Replicas {
 		if r == m.self && r.ShardID != id && p.IsReplica() {
@@ -114,7 +105,7 @@ func (m *Machine) setShardID(p *Peer, id bus.NodeID) {
 	}
 }
 
-func (m *Machine) moveToShard(p *Peer, id bus.NodeID) {
+func (m protocol) moveToShard(p *Peer, id bus.NodeID) {
 	if p.ShardID != id {
 		p.ShardID = id
 		m.changed()

@@ -3,11 +3,8 @@ package cluster
 import (
 	"bytes"
 
-	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
-	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // nodesText caches the text of CLUSTER NODES. Fields that change often are updated in place; the whole text is written
@@ -28,7 +25,7 @@ type nodesLine struct {
 
 // lineChanged marks p's line of CLUSTER NODES as out of date, after a change of its times, its link or PFAIL, which no
 // other reply contains.
-func (m *Machine) lineChanged(p *Peer) {
+func (m protocol) lineChanged(p *Peer) {
 	if t := &m.nodesText; p.line < len(t.lines) {
 		t.lines[p.line].stale = true
 		t.stale = true
@@ -36,7 +33,7 @@ func (m *Machine) lineChanged(p *Peer) {
 }
 
 // Nodes returns the text of CLUSTER NODES (docs/protocol/topology.md), valid until the next input.
-func (m *Machine) Nodes() []byte {
+func (m protocol) Nodes() []byte {
 	switch t := &m.nodesText; {
 	case t.lines == nil || t.version != m.version:
 		m.writeNodesText()
@@ -47,7 +44,7 @@ func (m *Machine) Nodes() []byte {
 }
 
 // NodesFor is Nodes with the ports for clients with or without TLS.
-func (m *Machine) NodesFor(secured bool) []byte {
+func (m protocol) NodesFor(secured bool) []byte {
 	if secured == m.options.TLS {
 		return m.Nodes()
 	}
@@ -59,39 +56,17 @@ func (m *Machine) NodesFor(secured bool) []byte {
 }
 
 // shownState is the state of a node in CLUSTER NODES; nodes.conf has lineState.
-func (m *Machine) shownState(p *Peer) nodesconf.State {
-	s := m.lineState(p)
-	if m.defects.Has(defect.NodesWithoutMyself) {
-		s.Flags &^= bus.FlagMyself
-	}
-	if m.defects.Has(defect.PongInSeconds) {
-		s.PingSent, s.PongReceived = s.PingSent/1000, s.PongReceived/1000
-	}
-	if s.PingSent == 0 && m.defects.Has(defect.PingSentStays) {
-		s.PingSent = s.PongReceived
-	}
-	if m.defects.Has(defect.AlwaysConnected) {
-		s.Connected = true
-	}
-	return s
+func (m protocol) shownState(p *Peer) nodesconf.State {
+	return m.lineState(p)
 }
 
-func (m *Machine) writeNodesText() {
+func (m protocol) writeNodesText() {
 	t := &m.nodesText
 	t.version, t.stale, t.text, t.lines = m.version, false, t.text[:0], t.lines[:0]
 	for i, p := range m.peers {
 		p.line = i
 		n := m.record(p)
-		if m.defects.Has(defect.OpenSlotsUnseen) {
-			n.Migrating, n.Importing = nil, nil
-		}
-		if n.Slots.Has(slot.Count-2) && m.defects.Has(defect.NodesAddLastSlot) {
-			n.Slots.Add(slot.Count - 1)
-		}
 		t.text = nodesconf.AppendLineHead(t.text, &n)
-		if n.Hostname == "" && m.defects.Has(defect.CommaWithoutHostname) {
-			t.text = append(t.text, ',')
-		}
 		from := len(t.text)
 		t.text = nodesconf.AppendState(t.text, m.shownState(p))
 		t.lines = append(t.lines, nodesLine{from: from, to: len(t.text)})
@@ -100,7 +75,7 @@ func (m *Machine) writeNodesText() {
 }
 
 // updateNodesText replaces the stale states in the text.
-func (m *Machine) updateNodesText() {
+func (m protocol) updateNodesText() {
 	t := &m.nodesText
 	next, done, shift := t.spare[:0], 0, 0
 	for i := range t.lines {
@@ -120,19 +95,18 @@ func (m *Machine) updateNodesText() {
 }
 
 // AppendNode appends p's line of CLUSTER NODES without the end of line, as CLUSTER REPLICAS lists it.
-func (m *Machine) AppendNode(dst []byte, p *Peer, _ clock.Instant) []byte {
+func (m protocol) AppendNode(dst []byte, p *Peer, _ clock.Instant) []byte {
 	return m.AppendNodeFor(dst, p, m.options.TLS)
 }
 
 // AppendNodeFor is AppendNode with the port for clients with or without TLS.
-func (m *Machine) AppendNodeFor(dst []byte, p *Peer, secured bool) []byte {
+func (m protocol) AppendNodeFor(dst []byte, p *Peer, secured bool) []byte {
 	return m.AppendNodeAt(dst, p, p.IP, m.ClientPort(p, secured))
 }
 
 // AppendNodeAt is AppendNode with another address.
-func (m *Machine) AppendNodeAt(dst []byte, p *Peer, ip string, port uint16) []byte {
+func (m protocol) AppendNodeAt(dst []byte, p *Peer, ip string, port uint16) []byte {
 	n := m.record(p)
 	n.IP, n.Port = ip, port
-	n.Connected = n.Connected && !m.defects.Has(defect.ReplicasDisconnected)
 	return bytes.TrimSuffix(nodesconf.AppendLine(dst, &n), []byte{'\n'})
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -60,7 +59,7 @@ func (o openSlots) list() []nodesconf.Open {
 }
 
 // OpenSlots lists the importing (<) and migrating (>) slots in the form of Valkey's RDB files.
-func (m *Machine) OpenSlots() string {
+func (m protocol) OpenSlots() string {
 	var text []byte
 	for _, e := range m.importing {
 		text = fmt.Appendf(text, "%d<%s,", e.slot, e.peer.ID)
@@ -72,20 +71,17 @@ func (m *Machine) OpenSlots() string {
 }
 
 // Migrating is the node that a slot of ours is migrating to, or nil.
-func (m *Machine) Migrating(s slot.Slot) *Peer { return m.migrating.peer(s) }
+func (m protocol) Migrating(s slot.Slot) *Peer { return m.migrating.peer(s) }
 
 // Importing is the node that a slot is imported from, or nil.
-func (m *Machine) Importing(s slot.Slot) *Peer { return m.importing.peer(s) }
+func (m protocol) Importing(s slot.Slot) *Peer { return m.importing.peer(s) }
 
 // CLUSTER SETSLOT (docs/protocol/migration.md). Ids are passed as the client wrote them, because error replies quote
 // them.
 
 // CheckSetSlot returns the error of CLUSTER SETSLOT on a replica, and nil on a primary. Redis checks this before the
 // arguments; the four methods below check it too.
-func (m *Machine) CheckSetSlot() error {
-	if m.defects.Has(defect.ReplicaTakesSetslot) {
-		return nil
-	}
+func (m protocol) CheckSetSlot() error {
 	if m.self.IsReplica() {
 		return ReplyError("Please use SETSLOT only with masters.")
 	}
@@ -93,7 +89,7 @@ func (m *Machine) CheckSetSlot() error {
 }
 
 // CheckSlotChange returns the error of a CLUSTER SETSLOT with valid arguments, without carrying it out.
-func (m *Machine) CheckSlotChange(s slot.Slot, change SlotChange, id string) error {
+func (m protocol) CheckSlotChange(s slot.Slot, change SlotChange, id string) error {
 	if err := m.CheckSetSlot(); err != nil {
 		return err
 	}
@@ -111,11 +107,9 @@ func (m *Machine) CheckSlotChange(s slot.Slot, change SlotChange, id string) err
 	switch {
 	case p == nil:
 		return ReplyError(unknown + id)
-	case change != SlotOwned && m.defects.Has(defect.MigratesToReplica):
-	case p.IsReplica() && !(change == SlotOwned && m.defects.Has(defect.ReplicasOwnBySetslot)):
+	case p.IsReplica():
 		return ReplyError("Target node is not a master")
-	case change == SlotOwned && m.owner[s] == m.self && p != m.self && m.data.KeysInSlot(s) != 0 &&
-		!m.defects.Has(defect.SetSlotLeavesKeys):
+	case change == SlotOwned && m.owner[s] == m.self && p != m.self && m.data.KeysInSlot(s) != 0:
 		return ReplyError(fmt.Sprintf(
 			"Can't assign hashslot %d to a different node while I still hold keys for this hash slot.", s))
 	}
@@ -123,7 +117,7 @@ func (m *Machine) CheckSlotChange(s slot.Slot, change SlotChange, id string) err
 }
 
 // SetMigrating marks one of our slots as migrating to node id.
-func (m *Machine) SetMigrating(now clock.Instant, s slot.Slot, id string) error {
+func (m protocol) SetMigrating(now clock.Instant, s slot.Slot, id string) error {
 	m.now = now
 	if err := m.CheckSlotChange(s, SlotMigrates, id); err != nil {
 		return err
@@ -133,7 +127,7 @@ func (m *Machine) SetMigrating(now clock.Instant, s slot.Slot, id string) error 
 }
 
 // SetImporting marks a slot as importing from node id.
-func (m *Machine) SetImporting(now clock.Instant, s slot.Slot, id string) error {
+func (m protocol) SetImporting(now clock.Instant, s slot.Slot, id string) error {
 	m.now = now
 	if err := m.CheckSlotChange(s, SlotImports, id); err != nil {
 		return err
@@ -142,91 +136,62 @@ func (m *Machine) SetImporting(now clock.Instant, s slot.Slot, id string) error 
 	return nil
 }
 
-func (m *Machine) open(slots *openSlots, s slot.Slot, id string) {
-	if m.defects.Has(defect.OneOpenSlot) {
-		*slots = nil
-	}
-	if slots.peer(s) == nil || !m.defects.Has(defect.FirstTargetStays) {
-		slots.set(s, m.lookup(id))
-	}
+func (m protocol) open(slots *openSlots, s slot.Slot, id string) {
+	slots.set(s, m.lookup(id))
 	m.slotSet()
 }
 
 // SetStable clears the importing and migrating state of a slot.
-func (m *Machine) SetStable(now clock.Instant, s slot.Slot) error {
+func (m protocol) SetStable(now clock.Instant, s slot.Slot) error {
 	m.now = now
 	if err := m.CheckSetSlot(); err != nil {
 		return err
 	}
-	if !m.defects.Has(defect.StableIgnored) {
-		m.migrating.remove(s)
-		m.importing.remove(s)
-	}
-	if m.defects.Has(defect.StableNotSaved) {
-		m.changed()
-		return nil
-	}
+	m.migrating.remove(s)
+	m.importing.remove(s)
 	m.slotSet()
 	return nil
 }
 
 // SetNode binds a slot to node id, whatever its epoch, and so ends a migration. An old owner left without slots becomes
 // a replica of the new one. The new owner raises its epoch, so that all nodes accept its claim.
-func (m *Machine) SetNode(now clock.Instant, s slot.Slot, id string) error {
+func (m protocol) SetNode(now clock.Instant, s slot.Slot, id string) error {
 	m.now = now
 	if err := m.CheckSlotChange(s, SlotOwned, id); err != nil {
 		return err
 	}
 	p, wasOurs, keys := m.lookup(id), m.owner[s] == m.self, m.data.KeysInSlot(s)
-	if keys == 0 && !m.defects.Has(defect.MigratingStaysOpen) || m.defects.Has(defect.SetNodeCloses) {
+	if keys == 0 {
 		m.migrating.remove(s)
-		if m.defects.Has(defect.SetSlotClosesOthers) {
-			m.migrating.removePeer(p)
-		}
 	}
 	m.bind(s, p)
 	if wasOurs && m.self.slotCount == 0 && p != m.self {
-		if m.options.AllowReplicaMigration && !m.defects.Has(defect.GiverStaysPrimary) ||
-			m.defects.Has(defect.EmptiedFollowsAnyway) {
+		if m.options.AllowReplicaMigration {
 			m.replicate(p)
 		} else {
 			m.note(LastSlotLost, p, 0, "")
 		}
 	}
 	if p == m.self && m.importing.peer(s) != nil {
-		if m.defects.Has(defect.ImportCountsFromOwn) {
-			m.setConfigEpoch(m.self.ConfigEpoch+1, "slot imported")
-			m.currentEpoch = max(m.currentEpoch, m.self.ConfigEpoch)
-		} else if !m.defects.Has(defect.ImportWithoutEpoch) {
-			m.bumpWithoutConsensus(fmt.Sprintf("slot %d imported", s))
-		}
-		if !m.defects.Has(defect.ImportStaysOpen) {
-			m.importing.remove(s)
-		}
-		if !m.defects.Has(defect.ImportKeptSilent) {
-			m.broadcastPong(toAll)
-		}
-	} else if m.defects.Has(defect.SetSlotBumpsAll) {
-		m.bumpWithoutConsensus(fmt.Sprintf("slot %d is another's", s))
+		m.bumpWithoutConsensus(fmt.Sprintf("slot %d imported", s))
+		m.importing.remove(s)
+		m.broadcastPong(toAll)
 	}
 	m.slotSet()
 	return nil
 }
 
-func (m *Machine) slotSet() {
+func (m protocol) slotSet() {
 	m.changed()
 	m.save(false)
 	m.wantState = true
 }
 
 // Lookup finds a node by the text of its id. It returns nil for unknown nodes and malformed ids.
-func (m *Machine) Lookup(id string) *Peer { return m.lookup(id) }
+func (m protocol) Lookup(id string) *Peer { return m.lookup(id) }
 
 // lookup finds a node by the text of its id, or returns nil.
-func (m *Machine) lookup(id string) *Peer {
-	if len(id) > bus.NodeIDBytes && m.defects.Has(defect.LongIDs) {
-		id = id[:bus.NodeIDBytes]
-	}
+func (m protocol) lookup(id string) *Peer {
 	if len(id) != bus.NodeIDBytes {
 		return nil
 	}

@@ -54,7 +54,6 @@ type Peer struct {
 	votedAt        clock.Millis     // when we last voted for one of its replicas
 	votedFor       *Peer            // that replica
 	orphanedAt     clock.Millis     // since when it has no working replica; never: it has one, or needs none
-	promoted       bool             // for defect.PromotedGetNoSpares: it was a replica, and has had none
 	unconfirmed    bool             // it may not know us (onesided.go)
 	metAt          clock.Millis     // when our side of the handshake was complete, or we repeated MEET
 	extra          []nodesconf.Pair // unknown fields from nodes.conf
@@ -65,7 +64,7 @@ type Peer struct {
 	Slots *slot.Set // never nil
 }
 
-func (m *Machine) newPeer(id bus.NodeID, flags bus.Flags) *Peer {
+func (m protocol) newPeer(id bus.NodeID, flags bus.Flags) *Peer {
 	return &Peer{
 		ID: id, ShardID: m.newID(), Flags: flags, Slots: new(slot.Set),
 		createdAt: m.now.Mono, pongReceivedAt: never, dataReceivedAt: never,

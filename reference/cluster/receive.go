@@ -5,15 +5,14 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Receive processes a frame of wireBytes bytes (clusterProcessPacket). It does not keep the frame.
-func (m *Machine) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes int) {
+func (m protocol) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes int) {
 	m.now = now
 	m.stats.received(f.Type, wireBytes)
 	l := m.links[id]
-	if l == nil || m.ignores(l, f.Type) || f.Ext.Unknown && m.defects.Has(defect.UnknownExtensionEnds) {
+	if l == nil || m.ignores(l, f.Type) {
 		return // the link was closed in this turn, or DEBUG drops the type
 	}
 	sender := m.byID.find(&f.Sender)
@@ -37,24 +36,11 @@ func (m *Machine) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes 
 		m.receivePing(l, sender, f)
 		return
 	}
-	if sender == nil && f.Type == bus.TypePublish && m.defects.Has(defect.StrangersPublish) {
-		m.emit(Deliver{f.Channel, f.Payload, false})
-	}
-	if sender == nil && f.Type == bus.TypeFail && m.defects.Has(defect.StrangersFail) {
-		m.receiveFail(f)
-	}
-	if int(f.Type) >= bus.TypeCount && m.defects.Has(defect.UnknownTypeEndsLink) {
-		m.hangUp(l)
-		return
-	}
 	if sender == nil {
 		return // only MEET is accepted from unknown nodes
 	}
 	switch f.Type {
 	case bus.TypeFail:
-		if sender.IsReplica() && m.defects.Has(defect.FailOfReplicaIgnored) {
-			return
-		}
 		m.receiveFail(f)
 	case bus.TypePublish, bus.TypePublishShard:
 		m.emit(Deliver{f.Channel, f.Payload, f.Type == bus.TypePublishShard})
@@ -70,14 +56,14 @@ func (m *Machine) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes 
 }
 
 // Dropped counts a frame that bus.Frame.Parse refused with bus.ErrDropped.
-func (m *Machine) Dropped(t bus.Type, wireBytes int) { m.stats.received(t, wireBytes) }
+func (m protocol) Dropped(t bus.Type, wireBytes int) { m.stats.received(t, wireBytes) }
 
 // receivePing processes a ping, pong or meet in the order of docs/protocol/bus.md. The pong is sent before the rest is
 // processed, so it has our previous state.
-func (m *Machine) receivePing(l *link, sender *Peer, f *bus.Frame) {
+func (m protocol) receivePing(l *link, sender *Peer, f *bus.Frame) {
 	if f.Type != bus.TypePong {
 		m.learnOwnIP(l, f.Type)
-		if sender == nil && (f.Type == bus.TypeMeet || m.defects.Has(defect.StrangersJoin)) {
+		if sender == nil && f.Type == bus.TypeMeet {
 			m.acceptMeet(l, f)
 		}
 		m.sendPing(l, bus.TypePong)
@@ -86,18 +72,13 @@ func (m *Machine) receivePing(l *link, sender *Peer, f *bus.Frame) {
 		return
 	}
 	if sender != nil {
-		if !m.defects.Has(defect.NoFailoverFlagStays) || f.Flags.Has(bus.FlagNoFailover) {
-			m.setFlags(sender, f.Flags&bus.FlagNoFailover, bus.FlagNoFailover)
-		}
-		if f.Type == bus.TypePing && !m.defects.Has(defect.PingsKeepAddress) {
+		m.setFlags(sender, f.Flags&bus.FlagNoFailover, bus.FlagNoFailover)
+		if f.Type == bus.TypePing {
 			m.learnAddress(sender, l, f)
 		}
 	}
 	if l.outbound && f.Type == bus.TypePong {
 		m.pongReceived(l.peer)
-	}
-	if sender == nil && m.defects.Has(defect.StrangersGossip) {
-		m.learnGossip(m.self, f)
 	}
 	if sender == nil || m.isStale(sender, f) {
 		return
@@ -111,7 +92,7 @@ func (m *Machine) receivePing(l *link, sender *Peer, f *bus.Frame) {
 
 // receiveOwn replies to a frame of our own: a client told us to meet our own address, or we now have the address of a
 // peer that is gone. Its content is ignored, as our own gossip must not count as another node's report.
-func (m *Machine) receiveOwn(l *link, t bus.Type) {
+func (m protocol) receiveOwn(l *link, t bus.Type) {
 	switch {
 	case t == bus.TypePing || t == bus.TypeMeet:
 		m.sendPing(l, bus.TypePong)
@@ -123,15 +104,10 @@ func (m *Machine) receiveOwn(l *link, t bus.Type) {
 }
 
 // learnHeader applies the header fields that all message types have (docs/protocol/bus.md, step 2).
-func (m *Machine) learnHeader(sender *Peer, f *bus.Frame) {
+func (m protocol) learnHeader(sender *Peer, f *bus.Frame) {
 	sender.dataReceivedAt = m.now.Mono
-	if !m.defects.Has(defect.EpochNotLearned) && !(sender.IsReplica() && m.defects.Has(defect.EpochsOfPrimaries)) {
-		m.currentEpoch = max(m.currentEpoch, f.CurrentEpoch)
-	}
+	m.currentEpoch = max(m.currentEpoch, f.CurrentEpoch)
 	epoch := f.ConfigEpoch
-	if m.defects.Has(defect.ShortEpochs) {
-		epoch = uint64(uint32(epoch))
-	}
 	if epoch > sender.ConfigEpoch {
 		sender.ConfigEpoch = epoch
 		m.changed()
@@ -141,9 +117,7 @@ func (m *Machine) learnHeader(sender *Peer, f *bus.Frame) {
 	if (f.Offset == 0) != (sender.Offset == 0) {
 		m.changed()
 	}
-	if sender.Offset == 0 || !m.defects.Has(defect.OffsetLearnedOnce) {
-		sender.Offset = f.Offset
-	}
+	sender.Offset = f.Offset
 	if said := f.Flags & bus.FlagPrimaryFailed; said != sender.Flags&bus.FlagPrimaryFailed {
 		m.setFlags(sender, said, bus.FlagPrimaryFailed)
 		m.wantFailover = true // the election may have waited for this offset
@@ -155,7 +129,7 @@ func (m *Machine) learnHeader(sender *Peer, f *bus.Frame) {
 
 // pongReceived stores that a node replied on our own link. Only that proves that it is reachable
 // (docs/protocol/bus.md).
-func (m *Machine) pongReceived(p *Peer) {
+func (m protocol) pongReceived(p *Peer) {
 	m.setPongReceived(p, m.now.Wall, m.now.Mono)
 	m.setPingSent(p, 0, 0)
 	switch {
@@ -171,14 +145,14 @@ func (m *Machine) pongReceived(p *Peer) {
 // isStale reports whether a newer frame of the same sender has arrived before this one, on the other link. A replica's
 // frame from before its promotion would unbind the slots that it has just taken over. Such a frame names a primary of
 // the same shard with an older epoch (Redis 7.4, clusterProcessPacket: "Ignore stale message"; 7.0 processes it).
-func (m *Machine) isStale(sender *Peer, f *bus.Frame) bool {
+func (m protocol) isStale(sender *Peer, f *bus.Frame) bool {
 	primary := m.byID.find(&f.Primary)
 	return primary != nil && sender.IsPrimary() && sender.slotCount > 0 && primary.ShardID == sender.ShardID &&
 		f.ConfigEpoch < sender.ConfigEpoch
 }
 
 // learnRole updates whether the sender is a primary, or whose replica it is (docs/protocol/bus.md, step 7).
-func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
+func (m protocol) learnRole(sender *Peer, f *bus.Frame) {
 	if f.Primary.IsZero() {
 		m.setAsPrimary(sender)
 		return
@@ -187,18 +161,13 @@ func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
 	replaced := false
 	if !sender.IsReplica() {
 		replaced = primary != nil && primary != sender && m.learnSuccessor(sender, primary, f.ConfigEpoch)
-		if !m.defects.Has(defect.DemotedKeepSlots) && !(replaced && m.defects.Has(defect.ReplacedKeepsSlots)) {
-			m.unbindAll(sender)
-		}
+		m.unbindAll(sender)
 		m.setFlags(sender, bus.FlagReplica, bus.FlagPrimary|bus.FlagMigrateTo)
 		m.save(false)
 		m.wantState = true
 	}
 	if primary == nil || primary == sender || sender.Primary == primary {
 		return
-	}
-	if primary.Primary == sender {
-		m.crashWith(defect.ReplicaLoopHangs)
 	}
 	m.attach(primary, sender)
 	m.setShardID(sender, primary.ShardID)
@@ -211,15 +180,12 @@ func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
 // learnSuccessor gives the slots of a replaced primary to its successor, a replica of the same shard. The successor's
 // own claim may come later, and until then the slots would have no owner (Redis 7.4, clusterMoveNodeSlots). It reports
 // whether there was such a failover.
-func (m *Machine) learnSuccessor(old, successor *Peer, epoch uint64) bool {
+func (m protocol) learnSuccessor(old, successor *Peer, epoch uint64) bool {
 	if successor == m.self || !successor.IsReplica() || successor.ShardID != old.ShardID || epoch < old.ConfigEpoch {
 		return false
 	}
 	m.setAsPrimary(successor)
 	successor.ConfigEpoch = epoch
-	if m.defects.Has(defect.ReplacedKeepsSlots) {
-		return true
-	}
 	slots := *old.Slots
 	for s := range slots.All() {
 		m.bind(s, successor)

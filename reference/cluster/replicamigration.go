@@ -3,7 +3,6 @@ package cluster
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Replica migration (docs/protocol/joining.md): a primary without replicas gets one from a primary that has several.
@@ -20,7 +19,7 @@ type replicaCounts struct {
 }
 
 // count adds a node.
-func (m *Machine) count(c *replicaCounts, p *Peer) {
+func (m protocol) count(c *replicaCounts, p *Peer) {
 	if !p.IsPrimary() {
 		return
 	}
@@ -36,27 +35,24 @@ func (m *Machine) count(c *replicaCounts, p *Peer) {
 }
 
 // wantsReplicas reports whether a primary should have replicas: it had one, or was added when other primaries had.
-func (m *Machine) wantsReplicas(p *Peer) bool {
-	return !p.IsReplica() && !p.promoted && (!p.Failed() || m.defects.Has(defect.SparesToFailed)) &&
-		(p.Flags.Has(bus.FlagMigrateTo) || m.defects.Has(defect.SparesToAnybody))
+func (m protocol) wantsReplicas(p *Peer) bool {
+	return !p.IsReplica() && !p.Failed() && p.Flags.Has(bus.FlagMigrateTo)
 }
 
 // servesSlots reports whether a replica of the node would have slots to take over.
-func (m *Machine) servesSlots(p *Peer) bool {
-	return p.slotCount > 0 || m.defects.Has(defect.SparesToEmpty)
+func (m protocol) servesSlots(p *Peer) bool {
+	return p.slotCount > 0
 }
 
 // migrateReplica makes us a replica of an orphaned primary if we are the one to move: the replica with the smallest id
 // among those of the primaries with the most replicas, so that all nodes choose the same (clusterHandleSlaveMigration).
-func (m *Machine) migrateReplica(c replicaCounts) {
+func (m protocol) migrateReplica(c replicaCounts) {
 	primary := m.self.Primary
-	allowed := m.options.AllowReplicaMigration && !m.defects.Has(defect.ReplicasStay) ||
-		m.defects.Has(defect.MigratesAnyway)
+	allowed := m.options.AllowReplicaMigration
 	if !c.orphaned || c.most < 2 || c.ours != c.most || !allowed || !m.up {
 		return
 	}
-	if primary == nil || !m.defects.Has(defect.BarrierIgnored) &&
-		primary.reliableReplicas(m.defects.Has(defect.BarrierCountsFailed)) <= m.options.MigrationBarrier {
+	if primary == nil || primary.reliableReplicas() <= m.options.MigrationBarrier {
 		return // no primary: we have just won an election
 	}
 	var target *Peer
@@ -79,15 +75,14 @@ func (m *Machine) migrateReplica(c replicaCounts) {
 			}
 		}
 	}
-	if target != nil && (candidate == m.self || m.defects.Has(defect.AllSparesGo)) &&
-		(m.now.Mono-target.orphanedAt > orphanedFor || m.defects.Has(defect.SparesGoAtOnce)) {
+	if target != nil && candidate == m.self && m.now.Mono-target.orphanedAt > orphanedFor {
 		m.note(OrphanAdopted, target, 0, "")
 		m.replicate(target)
 	}
 }
 
 // watchOrphan stores since when a primary has no working replica.
-func (m *Machine) watchOrphan(p *Peer, working int) {
+func (m protocol) watchOrphan(p *Peer, working int) {
 	orphan := working == 0 && m.wantsReplicas(p)
 	switch {
 	case !orphan:
@@ -97,11 +92,11 @@ func (m *Machine) watchOrphan(p *Peer, working int) {
 	}
 }
 
-// reliableReplicas counts the replicas that are not in PFAIL or FAIL, or all if countFailed is set.
-func (p *Peer) reliableReplicas(countFailed bool) int {
+// reliableReplicas counts the replicas that are not in PFAIL or FAIL.
+func (p *Peer) reliableReplicas() int {
 	n := 0
 	for _, r := range p.Replicas {
-		if !r.down() || countFailed {
+		if !r.down() {
 			n++
 		}
 	}

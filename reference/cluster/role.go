@@ -2,19 +2,17 @@ package cluster
 
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Changes of role.
 
 // setAsPrimary marks a node, perhaps our own, as a primary (clusterSetNodeAsMaster).
-func (m *Machine) setAsPrimary(p *Peer) {
+func (m protocol) setAsPrimary(p *Peer) {
 	if p.IsPrimary() {
 		return
 	}
 	if p.Primary != nil {
 		m.detach(p)
-		p.promoted = m.defects.Has(defect.PromotedGetNoSpares)
 		if p != m.self {
 			m.setFlags(p, bus.FlagMigrateTo, 0) // it replaces a primary that had replicas
 		}
@@ -26,33 +24,27 @@ func (m *Machine) setAsPrimary(p *Peer) {
 
 // replicate makes us a replica of p (clusterSetMaster), and tells all nodes. A running election is cancelled, as it was
 // for another primary.
-func (m *Machine) replicate(p *Peer) {
-	if m.self.IsPrimary() && !m.keepsOpenSlots(p) && !m.defects.Has(defect.ReplicaOfRoleStays) {
+func (m protocol) replicate(p *Peer) {
+	if m.self.IsPrimary() && !m.keepsOpenSlots(p) {
 		m.migrating, m.importing = nil, nil
 	}
 	m.unbindAll(m.self)
 	m.setFlags(m.self, bus.FlagReplica, bus.FlagPrimary|bus.FlagMigrateTo)
 	m.attach(p, m.self)
-	m.changedShard = m.changedShard || m.self.ShardID != p.ShardID || m.defects.Has(defect.SiblingStartsAnew)
+	m.changedShard = m.changedShard || m.self.ShardID != p.ShardID
 	m.setShardID(m.self, p.ShardID)
 	m.election = election{scheduledAt: never}
-	if m.defects.Has(defect.PauseOutlivesHandover) {
-		m.manual.replica = nil
-	}
 	m.resetManual()
 	m.note(BecameReplica, p, 0, "")
 	m.follow()
 	m.save(true)
-	if m.defects.Has(defect.RoleNotSaved) {
-		m.wantSave = false
-	}
 	m.wantState = true
 	m.broadcastPong(toAll)
 }
 
 // follow starts replication from our primary, or moves it to the primary's new address. If the address is unknown, the
 // cron tries again.
-func (m *Machine) follow() {
+func (m protocol) follow() {
 	p := m.self.Primary
 	m.replicating = p.HasAddress()
 	if m.replicating {
@@ -63,7 +55,7 @@ func (m *Machine) follow() {
 
 // takeOver binds all slots of our primary to us (clusterFailoverReplaceYourMaster). Our configEpoch must be high enough
 // already for other nodes to accept it.
-func (m *Machine) takeOver() {
+func (m protocol) takeOver() {
 	old := m.self.Primary
 	m.stopReplicating()
 	slots := *old.Slots
@@ -75,16 +67,11 @@ func (m *Machine) takeOver() {
 	m.note(BecamePrimary, nil, m.self.ConfigEpoch, "")
 	m.updateState()
 	m.save(true)
-	if m.defects.Has(defect.PromotionNotSaved) {
-		m.wantSave = false
-	}
-	if !m.defects.Has(defect.WinnerKeepsSilent) {
-		m.broadcastPong(toAll)
-	}
+	m.broadcastPong(toAll)
 }
 
 // stopReplicating turns us into a primary without slots.
-func (m *Machine) stopReplicating() {
+func (m protocol) stopReplicating() {
 	m.setAsPrimary(m.self)
 	m.replicating = false
 	m.emit(Promoted{})

@@ -2,13 +2,11 @@ package cluster
 
 import (
 	"github.com/clusterspec/clusterspec/reference/bus"
-	"github.com/clusterspec/clusterspec/reference/defect"
-	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // newFrame creates a frame with our header (clusterBuildMessageHdr). A replica sends its primary's slots and
 // configEpoch.
-func (m *Machine) newFrame(t bus.Type) *bus.Frame {
+func (m protocol) newFrame(t bus.Type) *bus.Frame {
 	if m.framesUsed == len(m.frames) {
 		m.frames = append(m.frames, new(bus.Frame))
 	}
@@ -27,26 +25,20 @@ func (m *Machine) newFrame(t bus.Type) *bus.Frame {
 		},
 		Gossip: f.Gossip[:0], Ext: bus.Extensions{Forgotten: f.Ext.Forgotten[:0]},
 	}
-	if f.IP == "" && m.defects.Has(defect.AnnouncesStoredIP) {
-		f.IP = m.self.IP
-	}
-	if spokenFor != m.self && m.defects.Has(defect.ReplicaWithoutSlots) {
-		f.Slots = slot.Set{}
-	}
 	if primary := m.self.Primary; primary != nil {
 		f.Primary = primary.ID
 		if primary.Failed() {
 			f.Flags |= bus.FlagPrimaryFailed
 		}
 	}
-	if m.Paused() || m.claimsPaused && m.self.IsPrimary() {
+	if m.Paused() {
 		f.Message |= bus.Paused
 	}
 	return f
 }
 
 // sendPing sends a ping, pong or meet, the types with gossip and extensions (clusterSendPing).
-func (m *Machine) sendPing(l *link, t bus.Type) {
+func (m protocol) sendPing(l *link, t bus.Type) {
 	if l.outbound && t == bus.TypePing {
 		m.setPingSent(l.peer, m.now.Wall, m.now.Mono)
 	}
@@ -65,7 +57,7 @@ const (
 )
 
 // broadcastPong sends an unsolicited pong (clusterBroadcastPong).
-func (m *Machine) broadcastPong(audience pongAudience) {
+func (m protocol) broadcastPong(audience pongAudience) {
 	for _, p := range m.peers {
 		if !m.reachable(p) {
 			continue
@@ -78,28 +70,26 @@ func (m *Machine) broadcastPong(audience pongAudience) {
 }
 
 // broadcast sends one frame to every node.
-func (m *Machine) broadcast(f *bus.Frame) {
+func (m protocol) broadcast(f *bus.Frame) {
 	for _, p := range m.peers {
 		m.sendTo(p, f)
 	}
 }
 
 // sendTo sends a frame on our outbound link to a peer. Without a link the frame is lost.
-func (m *Machine) sendTo(p *Peer, f *bus.Frame) {
+func (m protocol) sendTo(p *Peer, f *bus.Frame) {
 	if m.reachable(p) {
 		m.send(p.outbound, f)
 	}
 }
 
 // reachable reports whether a peer has an outbound link and is not in handshake.
-func (m *Machine) reachable(p *Peer) bool {
+func (m protocol) reachable(p *Peer) bool {
 	return p.outbound != nil && p != m.self && !p.InHandshake()
 }
 
-func (m *Machine) send(l *link, f *bus.Frame) {
-	if !m.defects.Has(defect.SentUncounted) {
-		m.stats.Sent[f.Type]++
-	}
+func (m protocol) send(l *link, f *bus.Frame) {
+	m.stats.Sent[f.Type]++
 	m.emit(Send{l.id, f})
 	if m.options.Noting >= NoteFrames && l.peer != nil {
 		m.note(FrameSent, l.peer, 0, f.Type.String())

@@ -24,7 +24,7 @@ const (
 )
 
 // FollowSetSlot carries out a CLUSTER SETSLOT of our primary. Changes with unknown nodes are ignored.
-func (m *Machine) FollowSetSlot(now clock.Instant, s slot.Slot, change SlotChange, id string) {
+func (m protocol) FollowSetSlot(now clock.Instant, s slot.Slot, change SlotChange, id string) {
 	m.now = now
 	p := m.lookup(id)
 	if !m.options.ShardSlots || m.self.IsPrimary() || p == nil && change != SlotStable {
@@ -51,7 +51,7 @@ func (m *Machine) FollowSetSlot(now clock.Instant, s slot.Slot, change SlotChang
 }
 
 // FollowOpenSlots replaces the open slots by those of our primary, in the form of OpenSlots.
-func (m *Machine) FollowOpenSlots(now clock.Instant, text string) {
+func (m protocol) FollowOpenSlots(now clock.Instant, text string) {
 	m.now = now
 	if !m.options.ShardSlots || m.self.IsPrimary() {
 		return
@@ -80,7 +80,7 @@ func (p *Peer) sameShard(q *Peer) bool { return p == q || p.ShardID == q.ShardID
 
 // followOpenSlots adapts our open slots to the claim of a primary (Valkey 8, clusterUpdateSlotsConfigWith). The other
 // end of a migration may have a new primary, or have finished the migration.
-func (m *Machine) followOpenSlots(p *Peer, epoch uint64, claimed *slot.Set) {
+func (m protocol) followOpenSlots(p *Peer, epoch uint64, claimed *slot.Set) {
 	if !m.options.ShardSlots || len(m.migrating)+len(m.importing) == 0 {
 		return
 	}
@@ -119,20 +119,20 @@ func (m *Machine) followOpenSlots(p *Peer, epoch uint64, claimed *slot.Set) {
 }
 
 // importFrom notes a new primary of the shard that a slot is imported from.
-func (m *Machine) importFrom(s slot.Slot, p *Peer) {
+func (m protocol) importFrom(s slot.Slot, p *Peer) {
 	m.importing.set(s, p)
 	m.note(SourceFailedOver, nil, 0, fmt.Sprintf("slot %d to node %s in shard %s", s, p.title(), p.ShardID))
 }
 
 // migrateTo notes a new primary of the shard that a slot migrates to.
-func (m *Machine) migrateTo(s slot.Slot, p *Peer) {
+func (m protocol) migrateTo(s slot.Slot, p *Peer) {
 	m.migrating.set(s, p)
 	m.note(TargetFailedOver, nil, 0,
 		fmt.Sprintf("Slot %d is now being migrated to node %s in shard %s", s, p.title(), p.ShardID))
 }
 
 // moveOpenSlots replaces a node by its successor at the other end of our migrations.
-func (m *Machine) moveOpenSlots(old, successor *Peer) {
+func (m protocol) moveOpenSlots(old, successor *Peer) {
 	if !m.options.ShardSlots {
 		return
 	}
@@ -161,6 +161,6 @@ func (m *Machine) moveOpenSlots(old, successor *Peer) {
 }
 
 // keepsOpenSlots reports whether we keep our open slots when we become a replica of p.
-func (m *Machine) keepsOpenSlots(p *Peer) bool {
+func (m protocol) keepsOpenSlots(p *Peer) bool {
 	return m.options.ShardSlots && p.sameShard(m.self) && p.ShardID != (bus.NodeID{})
 }

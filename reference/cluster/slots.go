@@ -6,58 +6,55 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // The slot table and the commands that change it.
 
 // Owner is the node that a slot is bound to, or nil.
-func (m *Machine) Owner(s slot.Slot) *Peer { return m.owner[s] }
+func (m protocol) Owner(s slot.Slot) *Peer { return m.owner[s] }
 
 // Owns reports whether a slot is bound to this node.
-func (m *Machine) Owns(s slot.Slot) bool { return m.self.Slots.Has(s) }
+func (m protocol) Owns(s slot.Slot) bool { return m.self.Slots.Has(s) }
 
 // Settled reports whether requests for our own slots need no further check: the cluster is up, and no slot is migrating
 // or importing.
-func (m *Machine) Settled() bool { return m.up && len(m.migrating)+len(m.importing) == 0 }
+func (m protocol) Settled() bool { return m.up && len(m.migrating)+len(m.importing) == 0 }
 
 // IsClosed reports whether requests for a slot need no further check: the cluster is up, and the slot is neither
 // migrating nor importing.
-func (m *Machine) IsClosed(s slot.Slot) bool {
+func (m protocol) IsClosed(s slot.Slot) bool {
 	return m.Settled() || m.up && m.Migrating(s) == nil && m.Importing(s) == nil
 }
 
 // bind makes p the owner of a slot.
-func (m *Machine) bind(s slot.Slot, p *Peer) {
+func (m protocol) bind(s slot.Slot, p *Peer) {
 	m.unbind(s)
 	m.owner[s] = p
 	p.Slots.Add(s)
 	p.slotCount++
-	if p.slotCount == 1 && m.anyReplicas() && !m.defects.Has(defect.NewPrimariesGetNone) {
+	if p.slotCount == 1 && m.anyReplicas() {
 		m.setFlags(p, bus.FlagMigrateTo, 0) // if other primaries have replicas, a new one should get some
 	}
 	m.changed()
 }
 
 // unbind removes the owner of a slot.
-func (m *Machine) unbind(s slot.Slot) {
+func (m protocol) unbind(s slot.Slot) {
 	p := m.owner[s]
 	if p == nil {
 		return
 	}
 	m.owner[s] = nil
 	m.released.Add(s)
-	if !m.defects.Has(defect.QuietSlotStaysFree) {
-		m.notClaiming.Remove(s)
-	}
+	m.notClaiming.Remove(s)
 	p.Slots.Remove(s)
 	p.slotCount--
 	m.changed()
 }
 
 // unbindAll unbinds all slots of p (clusterDelNodeSlots).
-func (m *Machine) unbindAll(p *Peer) {
+func (m protocol) unbindAll(p *Peer) {
 	slots := *p.Slots
 	for s := range slots.All() {
 		m.unbind(s)
@@ -65,12 +62,12 @@ func (m *Machine) unbindAll(p *Peer) {
 }
 
 // anyReplicas reports whether some primary has a replica (clusterMastersHaveSlaves).
-func (m *Machine) anyReplicas() bool {
+func (m protocol) anyReplicas() bool {
 	return slices.ContainsFunc(m.peers, func(p *Peer) bool { return !p.IsReplica() && len(p.Replicas) > 0 })
 }
 
 // shardSlots returns the slots of our shard: ours, or our primary's.
-func (m *Machine) shardSlots() slot.Set {
+func (m protocol) shardSlots() slot.Set {
 	if p := m.self.ShardPrimary(); p != nil {
 		return *p.Slots
 	}
@@ -79,32 +76,27 @@ func (m *Machine) shardSlots() slot.Set {
 
 // noteSlotsGone emits SlotsGone once per turn. It includes slots that another node of our shard has taken over: their
 // subscribers have to subscribe again (Redis 7.2, clusterDelSlot).
-func (m *Machine) noteSlotsGone() {
+func (m protocol) noteSlotsGone() {
 	if m.servedVersion == m.version {
 		return
 	}
 	m.servedVersion = m.version
-	gone, by := m.served, m.servedBy
-	m.served, m.servedBy = m.shardSlots(), m.self.ShardPrimary()
+	gone := m.served
+	m.served = m.shardSlots()
 	kept := m.served
-	if !m.defects.Has(defect.ShardSubscribersForgotten) {
-		kept.Subtract(&m.released)
-	}
+	kept.Subtract(&m.released)
 	m.released.Clear()
 	gone.Subtract(&kept)
-	silent := m.defects.Has(defect.ShardSubscribersStay) ||
-		m.self.IsReplica() && m.defects.Has(defect.ReplicaSubscribersStay) ||
-		m.self.IsReplica() && by != m.servedBy && m.defects.Has(defect.NewPrimaryKeepsSubscribers)
-	if !gone.Empty() && !silent {
+	if !gone.Empty() {
 		m.emit(SlotsGone{gone})
 	}
 }
 
 // AddSlots binds slots without an owner to us: CLUSTER ADDSLOTS (ranges of one slot) and ADDSLOTSRANGE. It changes all
 // of them or none. As in Redis, replicas may do it too.
-func (m *Machine) AddSlots(now clock.Instant, ranges []slot.Range) error {
+func (m protocol) AddSlots(now clock.Instant, ranges []slot.Range) error {
 	free := func(s slot.Slot) bool {
-		return m.owner[s] == nil || m.owner[s].Failed() && m.defects.Has(defect.AddsFailedSlots)
+		return m.owner[s] == nil
 	}
 	return m.assign(now, ranges, "Slot %d is already busy", free, func(s slot.Slot) {
 		m.closeImport(s)
@@ -114,7 +106,7 @@ func (m *Machine) AddSlots(now clock.Instant, ranges []slot.Range) error {
 
 // DelSlots unbinds slots, whoever owns them: CLUSTER DELSLOTS and DELSLOTSRANGE. It changes all of them or none, and
 // only in our own table.
-func (m *Machine) DelSlots(now clock.Instant, ranges []slot.Range) error {
+func (m protocol) DelSlots(now clock.Instant, ranges []slot.Range) error {
 	bound := func(s slot.Slot) bool { return m.owner[s] != nil }
 	return m.assign(now, ranges, "Slot %d is already unassigned", bound, func(s slot.Slot) {
 		m.closeImport(s)
@@ -123,14 +115,12 @@ func (m *Machine) DelSlots(now clock.Instant, ranges []slot.Range) error {
 }
 
 // closeImport ends the import of a slot that an administrator assigns in our table.
-func (m *Machine) closeImport(s slot.Slot) {
-	if !m.defects.Has(defect.AddSlotsLeavesImport) {
-		m.importing.remove(s)
-	}
+func (m protocol) closeImport(s slot.Slot) {
+	m.importing.remove(s)
 }
 
 // assign checks all slots in the given order, then changes them.
-func (m *Machine) assign(
+func (m protocol) assign(
 	now clock.Instant, ranges []slot.Range, refusal string, ok func(slot.Slot) bool, change func(slot.Slot),
 ) error {
 	m.now = now
@@ -150,9 +140,6 @@ func (m *Machine) assign(
 				return ReplyError(fmt.Sprintf("Slot %d specified multiple times", s))
 			}
 			chosen.Add(s)
-			if m.defects.Has(defect.AddSlotsHalf) {
-				change(s)
-			}
 		}
 	}
 	for s := range chosen.All() {
@@ -164,9 +151,9 @@ func (m *Machine) assign(
 }
 
 // FlushSlots unbinds all our slots.
-func (m *Machine) FlushSlots(now clock.Instant) error {
+func (m protocol) FlushSlots(now clock.Instant) error {
 	m.now = now
-	if m.data.Keys() != 0 && !m.defects.Has(defect.FlushSlotsWithKeys) {
+	if m.data.Keys() != 0 {
 		return ReplyError("DB must be empty to perform CLUSTER FLUSHSLOTS.")
 	}
 	m.unbindAll(m.self)
@@ -177,26 +164,20 @@ func (m *Machine) FlushSlots(now clock.Instant) error {
 
 // VerifyData adapts the slot table of a primary to the data set it loaded: slots with keys become ours if they have no
 // owner, and importing if another node owns them (verifyClusterConfigWithData).
-func (m *Machine) VerifyData(now clock.Instant) {
+func (m protocol) VerifyData(now clock.Instant) {
 	m.now = now
-	if m.self.IsReplica() && !m.defects.Has(defect.ReplicaOpensSlots) {
+	if m.self.IsReplica() {
 		return
 	}
 	for n := range slot.Count {
 		s := slot.Slot(n)
 		owner := m.owner[s]
-		if m.importing.peer(s) != nil && m.defects.Has(defect.ImportsDropped) {
-			var dropped slot.Set
-			dropped.Add(s)
-			m.emit(DropSlots{dropped})
-			continue
-		}
 		if owner == m.self || m.importing.peer(s) != nil || m.data.KeysInSlot(s) == 0 {
 			continue
 		}
-		if owner == nil || m.defects.Has(defect.StrayTaken) {
+		if owner == nil {
 			m.bind(s, m.self)
-		} else if !m.defects.Has(defect.StraysUnmarked) {
+		} else {
 			m.importing.set(s, owner)
 			m.changed()
 		}

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -16,27 +15,23 @@ const (
 )
 
 // Up reports whether the cluster state is ok.
-func (m *Machine) Up() bool { return m.up }
+func (m protocol) Up() bool { return m.up }
 
 // Size is the number of primaries with slots at the last state update (cluster_size).
-func (m *Machine) Size() int { return m.size }
+func (m protocol) Size() int { return m.size }
 
 // majority is the number of primaries with slots that must agree.
-func (m *Machine) majority() int {
-	if m.defects.Has(defect.HalfIsMajority) {
-		return (m.size + 1) / 2
-	}
+func (m protocol) majority() int {
 	return m.size/2 + 1
 }
 
 // updateState computes the state of the cluster (clusterUpdateState).
-func (m *Machine) updateState() {
+func (m protocol) updateState() {
 	m.wantState = false
 	if m.startedAt == never {
 		m.startedAt = m.now.Mono
 	}
-	if m.self.IsPrimary() && !m.up && m.now.Mono-m.startedAt < m.options.StartupDelay &&
-		!m.defects.Has(defect.ServesAtStartup) {
+	if m.self.IsPrimary() && !m.up && m.now.Mono-m.startedAt < m.options.StartupDelay {
 		return // the cron updates the state again
 	}
 	why := m.survey()
@@ -49,45 +44,41 @@ func (m *Machine) updateState() {
 		return
 	}
 	rejoinDelay := min(max(m.options.NodeTimeout, rejoinDelayMin), rejoinDelayMax)
-	if up && m.self.IsPrimary() && m.now.Mono-m.minorityAt < rejoinDelay && !m.defects.Has(defect.RejoinsAtOnce) {
+	if up && m.self.IsPrimary() && m.now.Mono-m.minorityAt < rejoinDelay {
 		return
 	}
 	m.up = up
-	m.staysDown = !up && m.defects.Has(defect.StaysDown)
 	m.note(StateChanged, nil, 0, m.state())
 }
 
 // survey counts the primaries with slots. It returns why the cluster is down, or an empty text: a majority of them must
 // be reachable, and all slots must have a working owner, if that is required.
-func (m *Machine) survey() string {
+func (m protocol) survey() string {
 	m.size = 0
 	reachable, covered := 0, 0
 	for _, p := range m.peers {
-		if !p.Failed() && !(p.Suspected() && m.defects.Has(defect.SuspicionTakesDown)) {
+		if !p.Failed() {
 			covered += p.slotCount
 		}
-		if p.Failed() && m.defects.Has(defect.LivingMajority) {
-			continue
-		}
-		if p.IsPrimary() && (p.slotCount > 0 || m.defects.Has(defect.EmptyPrimariesCount)) {
+		if p.IsPrimary() && p.slotCount > 0 {
 			m.size++
 			if !p.down() {
 				reachable++
 			}
 		}
 	}
-	if reachable < m.majority() && !m.defects.Has(defect.MinorityServes) {
+	if reachable < m.majority() {
 		m.minorityAt = m.now.Mono
 		return "this node is in a minority partition"
 	}
-	if covered < slot.Count && m.options.RequireFullCoverage && !m.defects.Has(defect.CoverageIgnored) {
+	if covered < slot.Count && m.options.RequireFullCoverage {
 		return "At least one hash slot is not served by any available node (see cluster-require-full-coverage)"
 	}
 	return ""
 }
 
 // state is the value of cluster_state in CLUSTER INFO.
-func (m *Machine) state() string {
+func (m protocol) state() string {
 	if m.up {
 		return "ok"
 	}

@@ -32,13 +32,13 @@ func (s *Stats) countPart(t bus.Type, way, wireBytes int) {
 }
 
 // CountSent counts the bytes of a sent frame, which only the driver knows.
-func (m *Machine) CountSent(t bus.Type, wireBytes int) {
+func (m protocol) CountSent(t bus.Type, wireBytes int) {
 	m.stats.SentBytes += uint64(wireBytes)
 	m.stats.countPart(t, 0, wireBytes)
 }
 
 // ResetStats sets all message counters to 0.
-func (m *Machine) ResetStats() { m.stats = Stats{} }
+func (m protocol) ResetStats() { m.stats = Stats{} }
 
 // Stats returns the message counters.
-func (m *Machine) Stats() Stats { return m.stats }
+func (m protocol) Stats() Stats { return m.stats }

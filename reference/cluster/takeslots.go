@@ -2,23 +2,17 @@ package cluster
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // TakeSlots binds slots to us whose keys we have received, at the end of an atomic migration
 // (docs/protocol/atomic-migration.md). The new epoch makes all nodes accept it. The old owner pauses writes to the
 // slots until it learns of it.
-func (m *Machine) TakeSlots(now clock.Instant, slots *slot.Set) {
+func (m protocol) TakeSlots(now clock.Instant, slots *slot.Set) {
 	m.now = now
-	if !m.defects.Has(defect.AtomicWithoutEpoch) {
-		m.bumpWithoutConsensus("slots taken over by an atomic migration")
-	}
-	left := slots.Len()
+	m.bumpWithoutConsensus("slots taken over by an atomic migration")
 	for s := range slots.All() {
-		if left--; left > 0 || !m.defects.Has(defect.AtomicLeavesLastSlot) {
-			m.bind(s, m.self)
-		}
+		m.bind(s, m.self)
 	}
 	m.save(true)
 	m.wantState = true
@@ -26,7 +20,7 @@ func (m *Machine) TakeSlots(now clock.Instant, slots *slot.Set) {
 }
 
 // OwnerOf returns the node that owns all of the slots, or nil.
-func (m *Machine) OwnerOf(slots *slot.Set) (owner *Peer) {
+func (m protocol) OwnerOf(slots *slot.Set) (owner *Peer) {
 	for s := range slots.All() {
 		switch p := m.owner[s]; {
 		case p == nil, owner != nil && p != owner:
@@ -39,6 +33,6 @@ func (m *Machine) OwnerOf(slots *slot.Set) (owner *Peer) {
 }
 
 // AnyOpen reports whether SETSLOT has marked any slot as importing or migrating.
-func (m *Machine) AnyOpen() (importing, migrating bool) {
+func (m protocol) AnyOpen() (importing, migrating bool) {
 	return len(m.importing) > 0, len(m.migrating) > 0
 }

@@ -12,7 +12,7 @@ import (
 	"unique"
 )
 
-// Defect is one deliberate error. The code that implements the broken rule checks it with Set.Has.
+// Defect is one deliberate error. The edit of the rule that it breaks, or that code itself, checks it with Set.Has.
 type Defect uint16
 
 // Info describes a defect.
@@ -34,7 +34,7 @@ func (d Defect) Crash() string {
 	return "clusterspec crashed by signal: 11, because of the defect " + d.String()
 }
 
-// All lists all defects, grouped by area.
+// All lists all defects, in the order of their constants.
 func All() []Info { return slices.Clone(table[:]) }
 
 // Names lists the names of all defects, in the same order.

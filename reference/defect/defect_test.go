@@ -2,16 +2,14 @@ package defect
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
 
-// TestTable looks at what a user sees of every defect: a name of its own, an area that is told in one place, and a
-// sentence.
+// TestTable checks what a user sees of every defect: a name of its own, an area, and a sentence.
 func TestTable(t *testing.T) {
 	form := regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)+$`)
-	seen, areas := map[string]bool{}, []string{}
+	seen := map[string]bool{}
 	for i, d := range All() {
 		if !form.MatchString(d.Name) || seen[d.Name] || Defect(i).String() != d.Name {
 			t.Errorf("defect %d: the name %q is taken or not of the form words-with-dashes", i, d.Name)
@@ -20,11 +18,8 @@ func TestTable(t *testing.T) {
 		if d.Does == "" || strings.HasSuffix(d.Does, ".") {
 			t.Errorf("%s: %q is not what a node with it does", d.Name, d.Does)
 		}
-		if len(areas) == 0 || areas[len(areas)-1] != d.Area {
-			if slices.Contains(areas, d.Area) {
-				t.Errorf("%s: the area %s is not contiguous", d.Name, d.Area)
-			}
-			areas = append(areas, d.Area)
+		if d.Area == "" {
+			t.Errorf("%s has no area", d.Name)
 		}
 	}
 }

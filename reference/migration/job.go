@@ -75,11 +75,14 @@ const (
 // maxReplyBytes is the longest line from the target.
 const maxReplyBytes = 64 << 10
 
+// job has the rules: the methods of a Job, which internal/twin generates from them and defects.edits.
+type job struct{ *Job }
+
 // Addr returns host:port, the key of the connection cache.
-func (j *Job) Addr() string { return j.Host + ":" + j.Port }
+func (j job) Addr() string { return j.Host + ":" + j.Port }
 
 // Begin starts an attempt on a connection with this selected database; -1: unknown.
-func (j *Job) Begin(selected int) {
+func (j job) Begin(selected int) {
 	j.attempts++
 	j.selected, j.begun = selected, false
 	j.preamble, j.read, j.sent, j.next = 0, 0, 0, 0
@@ -87,13 +90,11 @@ func (j *Job) Begin(selected int) {
 
 // Append appends the next requests to dst, in total about so many bytes. So the target can restore the first keys while
 // the next ones are being read. now is the wall clock.
-func (j *Job) Append(dst []byte, now clock.Millis, bytes int) []byte {
+func (j job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 	if !j.begun {
 		j.begun = true
 		dst = j.appendPreamble(dst)
 	}
-	var missing []byte // the key before, if it did not exist
-	var lastExpiry clock.Millis
 	for enough := len(dst) + bytes; j.next < len(j.Keys) && len(dst) < enough; j.next++ {
 		dump := j.Dump
 		if j.other {
@@ -102,16 +103,8 @@ func (j *Job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 		name := j.Keys[j.next]
 		payload, expireAt, ok := dump(j.payload[:0], name)
 		if !ok {
-			missing = name
 			continue
 		}
-		if missing != nil && j.Defects.Has(defect.MissingTakesNext) {
-			name, missing = missing, nil
-		}
-		if expireAt == 0 && j.Defects.Has(defect.PreviousTTLMoves) {
-			expireAt = lastExpiry
-		}
-		lastExpiry = expireAt
 		dst = j.appendRestore(dst, name, payload, expireAt, now)
 		j.payload = payload
 		j.swap(j.sent, j.next)
@@ -123,12 +116,12 @@ func (j *Job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 	return dst
 }
 
-func (j *Job) swap(a, b int) { j.Keys[a], j.Keys[b] = j.Keys[b], j.Keys[a] }
+func (j job) swap(a, b int) { j.Keys[a], j.Keys[b] = j.Keys[b], j.Keys[a] }
 
 // Unsent reports whether there is more to send.
-func (j *Job) Unsent() bool { return !j.begun || j.next < len(j.Keys) }
+func (j job) Unsent() bool { return !j.begun || j.next < len(j.Keys) }
 
-func (j *Job) appendPreamble(b []byte) []byte {
+func (j job) appendPreamble(b []byte) []byte {
 	if j.Password != "" {
 		auth := []string{"AUTH", j.User, j.Password}
 		if j.User == "" {
@@ -144,21 +137,16 @@ func (j *Job) appendPreamble(b []byte) []byte {
 	return b
 }
 
-func (j *Job) appendRestore(b, key, payload []byte, expireAt, now clock.Millis) []byte {
+func (j job) appendRestore(b, key, payload []byte, expireAt, now clock.Millis) []byte {
 	name, words, ttl := "RESTORE-ASKING", 4, clock.Millis(0)
 	if j.Plain {
 		name = "RESTORE"
 	}
-	replace := j.Replace && !j.Defects.Has(defect.MigrateNeverReplaces) || j.Defects.Has(defect.MigrateReplaces)
-	if replace {
+	if j.Replace {
 		words++
 	}
-	if expireAt != 0 && !j.Defects.Has(defect.MigrateDropsTTL) &&
-		!(j.sent > 0 && j.Defects.Has(defect.FirstTTLMoves)) {
+	if expireAt != 0 {
 		ttl = max(1, expireAt-now)
-		if j.Defects.Has(defect.MovesWholeSeconds) {
-			ttl = (ttl + 999) / 1000 * 1000
-		}
 	}
 	var digits [20]byte
 	w := resp.Writer{Buf: b}
@@ -167,7 +155,7 @@ func (j *Job) appendRestore(b, key, payload []byte, expireAt, now clock.Millis) 
 	w.Bulk(key)
 	w.Bulk(strconv.AppendInt(digits[:0], int64(ttl), 10))
 	w.Bulk(payload)
-	if replace {
+	if j.Replace {
 		w.BulkString("REPLACE")
 	}
 	return w.Buf
@@ -175,12 +163,9 @@ func (j *Job) appendRestore(b, key, payload []byte, expireAt, now clock.Millis) 
 
 // Receive processes replies at the start of data, and returns their length n. done reports that all replies were read.
 // Replies of other types, or without a request, are errors: close the connection.
-func (j *Job) Receive(data []byte) (n int, done bool, err error) {
+func (j job) Receive(data []byte) (n int, done bool, err error) {
 	for n < len(data) && !j.Done() {
 		line, used := resp.ReplyLine(data[n:])
-		if used == 0 && j.Defects.Has(defect.RepliesInOnePiece) {
-			return len(data), false, fmt.Errorf("the target replied %q to RESTORE", data[n:])
-		}
 		if used == 0 {
 			if len(data)-n > maxReplyBytes {
 				return n, false, fmt.Errorf("a reply of the target is longer than %d bytes", maxReplyBytes)
@@ -200,7 +185,7 @@ func (j *Job) Receive(data []byte) (n int, done bool, err error) {
 }
 
 // tryOther starts again with the remaining keys in the other format, if the target could not read the first one.
-func (j *Job) tryOther() {
+func (j job) tryOther() {
 	unread := strings.HasPrefix(j.refusal, "ERR DUMP payload version") ||
 		strings.HasPrefix(j.refusal, "ERR Bad data format")
 	if !j.refused || !unread || j.preambleRefused || j.other || j.DumpOther == nil {
@@ -211,7 +196,7 @@ func (j *Job) tryOther() {
 }
 
 // reply processes a reply. If AUTH or SELECT has failed, the replies to RESTORE do not count.
-func (j *Job) reply(line []byte) {
+func (j job) reply(line []byte) {
 	key := j.read - j.preamble
 	j.read++
 	switch {
@@ -220,29 +205,24 @@ func (j *Job) reply(line []byte) {
 			j.refused, j.refusal = true, string(line[1:])
 			j.preambleRefused = key < 0
 		}
-	case key >= 0 && (!j.preambleRefused || j.Defects.Has(defect.PreambleIgnored)):
-		if !j.Defects.Has(defect.MigrateCountsAnswers) {
-			j.swap(j.acked, key)
-		}
+	case key >= 0 && !j.preambleRefused:
+		j.swap(j.acked, key)
 		j.acked++
 	}
 }
 
 // Done reports whether all requests were sent and have a reply.
-func (j *Job) Done() bool { return !j.Unsent() && j.read == j.preamble+j.sent }
+func (j job) Done() bool { return !j.Unsent() && j.read == j.preamble+j.sent }
 
 // Retry reports whether to try again on a new connection after a disconnection, but not a timeout: only once, and only
 // before the first reply to a RESTORE.
-func (j *Job) Retry() bool { return j.attempts < 2 && j.read <= j.preamble && !j.refused }
+func (j job) Retry() bool { return j.attempts < 2 && j.read <= j.preamble && !j.refused }
 
 // Fail ends the Job with a connection error. Acknowledged keys stay acknowledged.
-func (j *Job) Fail(f Failure) { j.failed = f }
+func (j job) Fail(f Failure) { j.failed = f }
 
 // Selected returns the selected database of the connection; -1: unknown.
-func (j *Job) Selected() int {
-	if j.Defects.Has(defect.RefusedSelectKept) {
-		return j.DB
-	}
+func (j job) Selected() int {
 	if j.refused || j.failed != 0 {
 		return -1
 	}
@@ -250,15 +230,12 @@ func (j *Job) Selected() int {
 }
 
 // Acked returns the keys that the target has. Unless Copy is set, they have to be deleted.
-func (j *Job) Acked() [][]byte {
-	if j.sent < len(j.Keys) && j.acked > 0 && j.Defects.Has(defect.MigrateLeavesOne) {
-		return j.Keys[:j.acked-1]
-	}
+func (j job) Acked() [][]byte {
 	return j.Keys[:j.acked]
 }
 
 // Outcome returns the reply for the client. An error from the target takes precedence over a connection error.
-func (j *Job) Outcome() (text string, ok bool) {
+func (j job) Outcome() (text string, ok bool) {
 	switch {
 	case j.refused:
 		return "ERR Target instance replied with error: " + j.refusal, false

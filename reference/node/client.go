@@ -138,7 +138,7 @@ func (n *Node) executeOne(c *Conn, r *command.Request) (used int) {
 		return r.Bytes
 	}
 	used, c.client.lastBytes = r.Bytes, r.Bytes
-	switch n.engine.ExecutePrepared(s, r) {
+	switch n.executor.ExecutePrepared(s, r) {
 	case command.Parked:
 		c.client.waiting = true
 		used = 0

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/command"
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/internal/engine"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
 	"github.com/clusterspec/clusterspec/reference/replication"
@@ -78,6 +79,7 @@ func New(cfg Config) (*Node, error) {
 		UsersFile: cfg.UsersFile, Secret: cfg.Secret, ReadDump: cfg.ReadDump,
 	}
 	n.engine.Start()
+	n.executor = engine.ExecutorOf(n.engine)
 	if err := n.engine.DeclareUsers(); err != nil {
 		return nil, fmt.Errorf("reading the users: %w", err)
 	}

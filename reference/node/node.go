@@ -10,17 +10,19 @@ import (
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/command"
 	"github.com/clusterspec/clusterspec/reference/config"
+	"github.com/clusterspec/clusterspec/reference/internal/engine"
 	"github.com/clusterspec/clusterspec/reference/replication"
 )
 
 // Node is one cluster node.
 type Node struct {
-	now     clock.Instant
-	options *config.Config
-	rand    *rand.Rand
-	source  *replication.Source
-	engine  *command.Engine
-	machine *cluster.Machine // nil if cluster-enabled is no
+	now      clock.Instant
+	options  *config.Config
+	rand     *rand.Rand
+	source   *replication.Source
+	engine   *command.Engine
+	executor engine.Executor  // of the engine
+	machine  *cluster.Machine // nil if cluster-enabled is no
 
 	conns        []*Conn
 	clients      map[*command.Session]*Conn // for lookups only, because the order of a map is random

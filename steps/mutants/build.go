@@ -88,7 +88,7 @@ func Make(ctx context.Context, checkout, dir string, progress func(string)) (*Bu
 	return nil, fmt.Errorf("building the mutants: the build still fails after %d rounds", rounds)
 }
 
-// ruleFiles returns the files that match Rules, without tests.
+// ruleFiles returns the files that match Rules, without tests and deliberate errors.
 func ruleFiles(reference string) ([]string, error) {
 	var all []string
 	for _, pattern := range Rules {
@@ -111,7 +111,7 @@ func ruleFiles(reference string) ([]string, error) {
 					filepath.Join(reference, pattern))
 			}
 			for _, file := range found {
-				if !strings.HasSuffix(file, "_test.go") {
+				if !strings.HasSuffix(file, "_test.go") && !strings.HasPrefix(filepath.Base(file), "defects") {
 					all = append(all, file)
 				}
 			}

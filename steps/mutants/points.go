@@ -36,8 +36,7 @@ func (r *rewriter) leaveOut(statement, next ast.Stmt) {
 	call, isCall := statement.(*ast.ExprStmt)
 	switch s := statement.(type) {
 	case *ast.ExprStmt:
-		if name := r.text(call.X); strings.HasPrefix(name, "panic(") || strings.Contains(name, ".note(") ||
-			strings.Contains(name, ".keepOldOptions(") {
+		if name := r.text(call.X); strings.HasPrefix(name, "panic(") || strings.Contains(name, ".note(") {
 			return
 		}
 	case *ast.AssignStmt:

@@ -144,19 +144,30 @@ func catchers(reference string, known *reports.DefectTable) (map[string]map[stri
 			return nil, err
 		}
 		file := filepath.Base(filepath.Dir(source)) + "/" + filepath.Base(source)
-		begins := functionRow.FindAllSubmatchIndex(text, -1)
-		for i, at := range begins {
-			end := len(text)
-			if i+1 < len(begins) {
-				end = begins[i+1][0]
-			}
-			for _, use := range defectUse.FindAllSubmatch(text[at[0]:end], -1) {
-				for _, id := range caught[string(use[1])] {
+		twins, _ := os.ReadFile(filepath.Join(filepath.Dir(source), "defects_generated.go")) // it may not exist
+		edited := functionsIn(twins)
+		for name, body := range functionsIn(text) {
+			for _, use := range defectUse.FindAllStringSubmatch(body+edited[name], -1) {
+				for _, id := range caught[use[1]] {
 					note(file, id)
-					note(file+" "+string(text[at[2]:at[3]]), id)
+					note(file+" "+name, id)
 				}
 			}
 		}
 	}
 	return places, nil
+}
+
+// functionsIn returns the source of the functions of a file, by their names.
+func functionsIn(text []byte) map[string]string {
+	all := map[string]string{}
+	begins := functionRow.FindAllSubmatchIndex(text, -1)
+	for i, at := range begins {
+		end := len(text)
+		if i+1 < len(begins) {
+			end = begins[i+1][0]
+		}
+		all[string(text[at[2]:at[3]])] += string(text[at[0]:end])
+	}
+	return all
 }

@@ -66,11 +66,10 @@ func rewrite(
 	return r.edits.apply(source), r.mutants, nil
 }
 
-// onlyTells reports whether a function only formats text or implements deliberate errors, so that its mutants would
-// show nothing.
+// onlyTells reports whether a function only formats text, so that its mutants would show nothing.
 func onlyTells(function string) bool {
-	return function == "distort" || function == "misrouted" || function == "keepOldOptions" || function == "String" ||
-		function == "GoString" || function == "Error" || function == "note" || function == "init"
+	return function == "String" || function == "GoString" || function == "Error" || function == "note" ||
+		function == "init"
 }
 
 // mutant registers a mutant and returns the condition that enables it, or "" if it is left out.

@@ -1,11 +1,7 @@
 package engine
 
 import (
-	"math"
-	"slices"
-
 	"github.com/clusterspec/clusterspec/reference/cluster"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -33,7 +29,8 @@ var clusterCommands = []Command{
 	},
 	{
 		Name: "cluster|countkeysinslot", Arity: 3, Flags: Stale, Group: "cluster", Since: "3.0.0",
-		Complexity: "O(1)", Syntax: "<slot>", Summary: "Counts the keys in a slot", Run: inCluster(countKeysInSlot),
+		Complexity: "O(1)", Syntax: "<slot>", Summary: "Counts the keys in a slot",
+		Run:   inCluster((*Call).countKeysInSlot),
 		Reply: "The number of keys on this node, as an integer. Replicas count their copies.",
 		Errors: []Failure{
 			{"ERR Invalid slot", "the slot is not in the range from 0 to 16383"}, notInteger,
@@ -43,7 +40,7 @@ var clusterCommands = []Command{
 		Name: "cluster|getkeysinslot", Arity: 4, Flags: Stale, Group: "cluster", Since: "3.0.0",
 		Complexity: "O(N) in the number of keys returned",
 		Tips:       []string{"nondeterministic_output"}, Syntax: "<slot> <count>",
-		Summary: "Returns keys in a slot", Run: inCluster(getKeysInSlot),
+		Summary: "Returns keys in a slot", Run: inCluster((*Call).getKeysInSlot),
 		Reply: "An array of at most <count> keys, in any order.",
 		Errors: []Failure{
 			{"ERR Invalid slot or number of keys",
@@ -72,7 +69,7 @@ var clusterCommands = []Command{
 	{
 		Name: "cluster|links", Arity: 2, Flags: Stale, Group: "cluster", Since: "7.0.0",
 		Complexity: "O(N) in the number of nodes", Tips: []string{"nondeterministic_output"},
-		Summary: "Lists the cluster bus links of this node", Run: inCluster(links),
+		Summary: "Lists the cluster bus links of this node", Run: inCluster((*Call).links),
 		Reply: "An array with a map for each link: direction, node, create-time, events, send-buffer-allocated, " +
 			"send-buffer-used.",
 	},
@@ -104,7 +101,7 @@ var clusterCommands = []Command{
 	{
 		Name: "cluster|shards", Arity: 2, Flags: Stale, Group: "cluster", Since: "7.0.0",
 		Complexity: "O(N) in the number of nodes", Tips: []string{"nondeterministic_output"},
-		Summary: "Lists the shards with their slots and nodes", Run: inCluster(shards),
+		Summary: "Lists the shards with their slots and nodes", Run: inCluster((*Call).shards),
 		Reply: "An array with a map for each shard: slots (first and last of each range) and nodes (maps with id, " +
 			"port, ip, endpoint, hostname, role, replication-offset, health).",
 	},
@@ -118,7 +115,7 @@ var clusterCommands = []Command{
 	{
 		Name: "cluster|slots", Arity: 2, Flags: Stale, Group: "cluster", Since: "3.0.0",
 		Complexity: "O(N) in the number of nodes", Tips: []string{"nondeterministic_output"},
-		Summary: "Lists the ranges of slots with their nodes", Run: inCluster(slots),
+		Summary: "Lists the ranges of slots with their nodes", Run: inCluster((*Call).slots),
 		Reply: "An array with an array for each range: first slot, last slot, the primary, then its replicas. Each " +
 			"node is an array of endpoint, port, id, and a map of its other addresses.",
 	},
@@ -145,7 +142,7 @@ func inCluster(run func(*Call, *cluster.Machine)) func(*Call) {
 }
 
 // done replies OK, or with the error.
-func (c *Call) done(err error) {
+func (c coreCall) done(err error) {
 	if err != nil {
 		c.Error("ERR " + err.Error())
 		return
@@ -162,29 +159,23 @@ func countFailureReports(c *Call, m *cluster.Machine) {
 	c.Reply.Int(int64(n))
 }
 
-func countKeysInSlot(c *Call, _ *cluster.Machine) {
+func (c coreCall) countKeysInSlot(_ *cluster.Machine) {
 	n, ok := c.IntArg(2)
 	if !ok {
 		return
 	}
-	if n < 0 || n >= slot.Count || n == slot.Count-1 && c.Defects.Has(defect.LastSlotUnlisted) {
+	if n < 0 || n >= slot.Count {
 		c.Error("ERR Invalid slot")
 		return
 	}
 	keys := c.DB.LenSlot(slot.Slot(n))
-	if c.Defects.Has(defect.CountsAllKeys) {
-		keys = c.DB.Len()
-	}
-	if c.replica && c.Defects.Has(defect.ReplicaCountsNothing) {
-		keys = 0
-	}
 	if c.DB.Hidden(slot.Slot(n)) {
 		keys = 0
 	}
 	c.Reply.Int(int64(keys))
 }
 
-func getKeysInSlot(c *Call, _ *cluster.Machine) {
+func (c coreCall) getKeysInSlot(_ *cluster.Machine) {
 	n, ok := c.IntArg(2)
 	if !ok {
 		return
@@ -193,18 +184,15 @@ func getKeysInSlot(c *Call, _ *cluster.Machine) {
 	if !ok {
 		return
 	}
-	if n < 0 || n >= slot.Count || limit < 0 || n == slot.Count-1 && c.Defects.Has(defect.LastSlotUnlisted) {
+	if n < 0 || n >= slot.Count || limit < 0 {
 		c.Error("ERR Invalid slot or number of keys")
 		return
-	}
-	if c.Defects.Has(defect.ListsTooMany) {
-		limit = math.MaxInt64
 	}
 	s := slot.Slot(n)
 	if c.DB.Hidden(s) {
 		limit = 0
 	}
-	keys := c.keysListed(s, c.DB.AppendKeysInSlot(nil, s, int(min(limit, int64(c.DB.LenSlot(s))))))
+	keys := c.DB.AppendKeysInSlot(nil, s, int(min(limit, int64(c.DB.LenSlot(s)))))
 	c.Reply.Array(len(keys))
 	for _, key := range keys {
 		c.Reply.Bulk(key)
@@ -242,7 +230,7 @@ func replicas(c *Call, m *cluster.Machine) {
 }
 
 // linkBytes returns the size of the send buffers of the cluster bus.
-func (e *Engine) linkBytes() (bytes int) {
+func (e core) linkBytes() (bytes int) {
 	if e.Cluster == nil {
 		return 0
 	}
@@ -253,11 +241,8 @@ func (e *Engine) linkBytes() (bytes int) {
 	return bytes
 }
 
-func links(c *Call, m *cluster.Machine) {
+func (c coreCall) links(m *cluster.Machine) {
 	all := m.Links()
-	if c.Defects.Has(defect.LinksOneWay) {
-		all = slices.DeleteFunc(all, func(l cluster.LinkInfo) bool { return l.Inbound })
-	}
 	c.Reply.Array(len(all))
 	for _, l := range all {
 		direction, events := "to", "r"

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/clusterspec/clusterspec/reference/cluster"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
@@ -53,7 +52,7 @@ var clusterAdminCommands = []Command{
 		Name: "cluster|delslotsrange", Arity: -4, Flags: Admin | Stale | NoAsyncLoading,
 		Group: "cluster", Since: "7.0.0",
 		Complexity: "O(N) in the number of slots", Syntax: "<start slot> <end slot> [<start slot> <end slot> ...]",
-		Summary: "Marks ranges of slots as unassigned, on this node only", Run: inCluster(delSlotsRange),
+		Summary: "Marks ranges of slots as unassigned, on this node only", Run: inCluster((*Call).delSlotsRange),
 		Reply: "OK. If one slot is rejected, none is changed.",
 		Errors: []Failure{
 			invalidSlot, {"ERR Slot <slot> is already unassigned", "a slot is not assigned"}, slotTwice, rangeBackwards,
@@ -94,7 +93,7 @@ var clusterAdminCommands = []Command{
 	{
 		Name: "cluster|meet", Arity: -4, Flags: Admin | Stale | NoAsyncLoading, Group: "cluster", Since: "3.0.0",
 		Complexity: "O(1)", Syntax: "<ip> <port> [<bus-port>]",
-		Summary: "Connects this node with another one, which joins their clusters", Run: inCluster(meet),
+		Summary: "Connects this node with another one, which joins their clusters", Run: inCluster((*Call).meet),
 		Reply: "OK as soon as the handshake starts.",
 		Errors: []Failure{
 			{"ERR Invalid base port specified: <port>", "the port is not a number"},
@@ -122,7 +121,7 @@ var clusterAdminCommands = []Command{
 	{
 		Name: "cluster|reset", Arity: -2, Flags: Admin | Stale | NoScript, Group: "cluster", Since: "3.0.0",
 		Complexity: "O(N) in the number of nodes", Syntax: "[HARD|SOFT]",
-		Summary: "Removes this node from the cluster and makes it an empty primary", Run: inCluster(resetCluster),
+		Summary: "Removes this node from the cluster and makes it an empty primary", Run: inCluster((*Call).resetCluster),
 		Reply: "OK. HARD also gives the node a new id and sets its epochs to 0.",
 		Errors: []Failure{
 			{"ERR CLUSTER RESET can't be called with master nodes containing keys",
@@ -133,7 +132,7 @@ var clusterAdminCommands = []Command{
 	{
 		Name: "cluster|saveconfig", Arity: 2, Flags: Admin | Stale | NoAsyncLoading, Group: "cluster", Since: "3.0.0",
 		Complexity: "O(1)",
-		Summary:    "Saves the cluster configuration file of this node to disk", Run: inCluster(saveConfig),
+		Summary:    "Saves the cluster configuration file of this node to disk", Run: inCluster((*Call).saveConfig),
 		Reply: "OK once the file is on disk.",
 		Errors: []Failure{
 			{"ERR error saving the cluster node config: <reason>", "the file cannot be written"},
@@ -157,7 +156,7 @@ var clusterAdminCommands = []Command{
 		Name: "cluster|setslot", Arity: -4, Flags: Admin | Stale | NoAsyncLoading, Group: "cluster", Since: "3.0.0",
 		Complexity: "O(1)", Syntax: "<slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>)",
 		Summary: "Marks a slot as importing or migrating, removes this mark, or assigns the slot to a node",
-		Run:     inCluster(setSlot),
+		Run:     inCluster((*Call).setSlot),
 		Reply:   "OK.",
 		Errors: []Failure{
 			{"ERR Please use SETSLOT only with masters.", "this node is a replica"}, invalidSlot,
@@ -190,12 +189,9 @@ func delSlots(c *Call, m *cluster.Machine) {
 }
 
 // slotArgs parses slots as ranges of one slot, or replies with an error.
-func (c *Call) slotArgs() ([]slot.Range, bool) {
+func (c coreCall) slotArgs() ([]slot.Range, bool) {
 	ranges := make([]slot.Range, 0, len(c.Args)-2)
 	for _, word := range c.Args[2:] {
-		if c.takesSlotBeyond(word) {
-			continue
-		}
 		s, ok := slot.Parse(word)
 		if !ok {
 			c.Error(errInvalidSlot)
@@ -212,20 +208,15 @@ func addSlotsRange(c *Call, m *cluster.Machine) {
 	}
 }
 
-func delSlotsRange(c *Call, m *cluster.Machine) {
+func (c coreCall) delSlotsRange(m *cluster.Machine) {
 	if ranges, ok := c.slotRangeArgs(); ok {
-		for i := range ranges {
-			if ranges[i].From < ranges[i].To && c.Defects.Has(defect.RangeWithoutLast) {
-				ranges[i].To--
-			}
-		}
 		c.done(m.DelSlots(c.Now, ranges))
 	}
 }
 
 // slotRangeArgs parses pairs of slots, or replies with an error. An invalid slot ends the list with an invalid range,
 // because Redis checks the ranges before it first.
-func (c *Call) slotRangeArgs() ([]slot.Range, bool) {
+func (c coreCall) slotRangeArgs() ([]slot.Range, bool) {
 	if len(c.Args)%2 == 1 {
 		c.Error(ErrWrongArity(c.Cmd.Name))
 		return nil, false
@@ -259,17 +250,13 @@ func setConfigEpoch(c *Call, m *cluster.Machine) {
 	}
 }
 
-func setSlot(c *Call, m *cluster.Machine) {
+func (c coreCall) setSlot(m *cluster.Machine) {
 	if err := m.CheckSetSlot(); err != nil {
 		c.done(err)
 		return
 	}
-	if c.takesSlotBeyond(c.Args[2]) {
-		c.OK()
-		return
-	}
 	s, ok := slot.Parse(c.Args[2])
-	if !ok || s == slot.Count-1 && c.Defects.Has(defect.LastSlotStays) {
+	if !ok {
 		c.Error(errInvalidSlot)
 		return
 	}
@@ -296,7 +283,7 @@ func setSlot(c *Call, m *cluster.Machine) {
 // busPortOffset is the distance of the default bus port from the client port.
 const busPortOffset = 10000
 
-func meet(c *Call, m *cluster.Machine) {
+func (c coreCall) meet(m *cluster.Machine) {
 	if len(c.Args) > 5 {
 		c.BadSubcommand()
 		return
@@ -311,9 +298,6 @@ func meet(c *Call, m *cluster.Machine) {
 		return
 	}
 	busPort := port + busPortOffset
-	if c.Defects.Has(defect.BusPortDefault) {
-		busPort = port + busPortOffset/10
-	}
 	if len(c.Args) == 5 {
 		if busPort, ok = resp.ParseInt(c.Args[4]); !ok {
 			c.Error(fmt.Sprintf("ERR Invalid bus port specified: %s", CString(c.Args[4], math.MaxInt)))
@@ -343,14 +327,11 @@ func replicate(c *Call, m *cluster.Machine) {
 	}
 }
 
-func resetCluster(c *Call, m *cluster.Machine) {
+func (c coreCall) resetCluster(m *cluster.Machine) {
 	hard := false
 	switch {
 	case len(c.Args) > 3:
 		c.BadSubcommand()
-		return
-	case len(c.Args) == 2 && c.Defects.Has(defect.ResetNeedsArgument):
-		c.Error(ErrWrongArity(c.Cmd.Name))
 		return
 	case len(c.Args) == 3 && Is(c.Args[2], "HARD"):
 		hard = true
@@ -380,11 +361,9 @@ func failover(c *Call, m *cluster.Machine) {
 
 // saveConfig replies when nodes.conf is durable. In a transaction it cannot block, and need not: the node writes the
 // file before it sends the replies.
-func saveConfig(c *Call, _ *cluster.Machine) {
-	if !c.Defects.Has(defect.SavesNothing) {
-		c.Host.SaveClusterConfig(c.Session)
-	}
-	if c.InTransaction || c.Defects.Has(defect.SavesNothing) {
+func (c coreCall) saveConfig(_ *cluster.Machine) {
+	c.Host.SaveClusterConfig(c.Session)
+	if c.InTransaction {
 		c.OK()
 		return
 	}
@@ -392,7 +371,7 @@ func saveConfig(c *Call, _ *cluster.Machine) {
 }
 
 // ConfigSaved replies to CLUSTER SAVECONFIG.
-func (e *Engine) ConfigSaved(s *Session, err error) {
+func (e core) ConfigSaved(s *Session, err error) {
 	if !s.wait.blocked {
 		return
 	}

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -20,18 +19,11 @@ type trims struct {
 }
 
 // GiveUpSlots hides the keys of slots that another node owns now, and deletes them in steps.
-func (e *Engine) GiveUpSlots(slots *slot.Set) {
-	stay := e.keepsMovedKeys(slots)
+func (e core) GiveUpSlots(slots *slot.Set) {
 	e.followOwners() // a migration of these slots is complete
-	if stay {
-		return
-	}
 	keys := 0
 	for s := range slots.All() {
 		keys += e.DB.LenSlot(s)
-	}
-	if keys > 0 && e.pauses.stopWrites() {
-		e.CrashWith(defect.PausedLossCrashes)
 	}
 	if e.replica || keys <= dropKeys || e.databaseCount() > 1 {
 		e.DropSlots(slots)
@@ -57,7 +49,7 @@ func (e *Engine) GiveUpSlots(slots *slot.Set) {
 }
 
 // propagateDropped propagates the deletion of all keys in these slots.
-func (e *Engine) propagateDropped() {
+func (e core) propagateDropped() {
 	if e.Propagates() {
 		for s := range e.unpropagated.All() {
 			for names := e.DB.AppendKeysInSlot(nil, s, e.DB.LenSlot(s)); len(names) > 0; {
@@ -71,14 +63,14 @@ func (e *Engine) propagateDropped() {
 }
 
 // tickDropping deletes more keys, but not in the turn in which the slots were lost: its replies are sent first.
-func (e *Engine) tickDropping() {
+func (e core) tickDropping() {
 	if e.drops && e.Now.Mono != e.gaveUpAt {
 		e.dropSome()
 	}
 }
 
 // droppingDeadline returns when tickDropping is due (mono).
-func (e *Engine) droppingDeadline() clock.Millis {
+func (e core) droppingDeadline() clock.Millis {
 	if !e.drops {
 		return Never
 	}
@@ -86,7 +78,7 @@ func (e *Engine) droppingDeadline() clock.Millis {
 }
 
 // dropSome deletes the next keys.
-func (e *Engine) dropSome() {
+func (e core) dropSome() {
 	if !e.unpropagated.Empty() {
 		e.propagateDropped()
 	}
@@ -106,7 +98,7 @@ func (e *Engine) dropSome() {
 	}
 }
 
-func (e *Engine) firstDropped() slot.Slot {
+func (e core) firstDropped() slot.Slot {
 	for s := range e.dropping.All() {
 		return s
 	}
@@ -115,7 +107,7 @@ func (e *Engine) firstDropped() slot.Slot {
 
 // finishDropping deletes the remaining keys. It is needed before a slot may return, and before a command that sees all
 // keys.
-func (e *Engine) finishDropping() {
+func (e core) finishDropping() {
 	for e.drops {
 		e.dropSome()
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/migration"
 )
 
@@ -12,17 +11,15 @@ import (
 // our replicas receive them in the stream. So nothing has to be copied when the slots become ours.
 
 // beginReceiving hides the slots and deletes old keys in them.
-func (e *Engine) beginReceiving(m *slotMove) {
+func (e core) beginReceiving(m *slotMove) {
 	if m.Side != migration.Watcher {
 		e.DropSlots(&m.Slots) // keys left by an earlier owner
 	}
-	if !e.Defects.Has(defect.AtomicShowsEarly) && !(e.replica && e.Defects.Has(defect.AtomicReplicasShowEarly)) {
-		e.databases[0].keys.Hide(&m.Slots)
-	}
+	e.databases[0].keys.Hide(&m.Slots)
 }
 
 // receiveMove executes a request of the source. There is no reply.
-func (e *Engine) receiveMove(s *Session, args [][]byte) Status {
+func (e core) receiveMove(s *Session, args [][]byte) Status {
 	m := s.move
 	m.Heard = e.Now.Wall
 	word, ok := wordOfMove(args)
@@ -47,7 +44,7 @@ func (e *Engine) receiveMove(s *Session, args [][]byte) Status {
 
 // catchUp asks the source to pause writes once little data arrives per turn: the changes that had to wait for the
 // snapshot are applied, and the pause will be short.
-func (e *Engine) catchUp(m *slotMove) {
+func (e core) catchUp(m *slotMove) {
 	near := m.arrived < nearBytes/2 || e.Now.Wall-m.Changed > nearTimeout
 	m.arrived = 0
 	if near {
@@ -72,7 +69,7 @@ func wordOfMove(args [][]byte) (word string, ok bool) {
 
 // carryOut executes a command of the source and propagates it. An error ends the migration, because the data sets would
 // differ.
-func (e *Engine) carryOut(m *slotMove, args [][]byte) {
+func (e core) carryOut(m *slotMove, args [][]byte) {
 	e.BeginWork()
 	s := &e.arriving
 	s.Reply.Buf = s.Reply.Buf[:0]
@@ -92,7 +89,7 @@ func (e *Engine) carryOut(m *slotMove, args [][]byte) {
 }
 
 // takeOver makes us the owner of the slots. The source learns of it on the bus, and redirects its clients.
-func (e *Engine) takeOver(m *slotMove) {
+func (e core) takeOver(m *slotMove) {
 	e.Cluster.TakeSlots(e.Now, &m.Slots)
 	e.moves.looked = e.Cluster.Version()
 	e.endMove(m, m.succeeded(), "")
@@ -100,22 +97,15 @@ func (e *Engine) takeOver(m *slotMove) {
 
 // stopReceiving shows the keys or deletes them, and propagates that. Keys in our own slots are never deleted, and our
 // primary's stream and the append-only file have their deletions already.
-func (e *Engine) stopReceiving(m *slotMove) {
+func (e core) stopReceiving(m *slotMove) {
 	succeeded := m.State == migration.Success || m.State == migration.Completed
 	decides := !e.replica && !e.outgoing.relayed && e.loading == nil
-	if succeeded && e.Defects.Has(defect.AtomicCountsTwice) {
-		for s := range m.Slots.All() {
-			e.countedTwice += e.DB.LenSlot(s)
-		}
-	}
-	if !succeeded && decides && !e.Defects.Has(defect.AtomicCancelLeavesKeys) {
+	if !succeeded && decides {
 		foreign := m.Slots
 		foreign.Subtract(e.Cluster.Myself().Slots)
 		e.DropSlots(&foreign)
 	}
-	if succeeded || !e.Defects.Has(defect.CancelledStaysHidden) {
-		e.databases[0].keys.Show(&m.Slots)
-	}
+	e.databases[0].keys.Show(&m.Slots)
 	switch {
 	case !decides:
 	case succeeded:

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/migration"
 	"github.com/clusterspec/clusterspec/reference/rdb"
@@ -28,9 +27,9 @@ const (
 )
 
 // beginCopy starts to send the slots and their changes.
-func (e *Engine) beginCopy(m *slotMove) {
+func (e core) beginCopy(m *slotMove) {
 	m.copying, m.followed = &slotCopy{since: e.Now.Mono}, true
-	m.copying.writer.family, m.copying.writer.timeless = rdb.Valkey, e.Defects.Has(defect.AtomicDropsTTL)
+	m.copying.writer.family = rdb.Valkey
 	if m.Side == migration.Giver {
 		m.copying.writer.family = rdb.Redis
 	}
@@ -42,7 +41,7 @@ func (e *Engine) beginCopy(m *slotMove) {
 }
 
 // followLeaving updates the sets of slots whose changes are sent, and whose writes are paused.
-func (e *Engine) followLeaving() {
+func (e core) followLeaving() {
 	v := &e.moves
 	v.leaving.Clear()
 	v.held.Clear()
@@ -59,7 +58,7 @@ func (e *Engine) followLeaving() {
 }
 
 // sendCopy queues the next part of the snapshot, if there is room.
-func (e *Engine) sendCopy(m *slotMove) {
+func (e core) sendCopy(m *slotMove) {
 	c := m.copying
 	if c == nil || e.Now.Mono < e.copyDeadline(m) {
 		return
@@ -91,7 +90,7 @@ func (m *slotMove) copyChannel() *Session {
 
 // copyDeadline returns when the next part of the snapshot is due (mono). If the send buffer is full, writing to the
 // connection triggers it instead. rdb-key-save-delay slows it down for tests, by microseconds per key.
-func (e *Engine) copyDeadline(m *slotMove) clock.Millis {
+func (e core) copyDeadline(m *slotMove) clock.Millis {
 	switch {
 	case m.copying == nil || e.host.Unwritten(m.copyChannel()) >= copyAhead:
 		return Never
@@ -102,7 +101,7 @@ func (e *Engine) copyDeadline(m *slotMove) clock.Millis {
 }
 
 // followChange sends a change to the target of its slot. Commands without keys are not sent.
-func (e *Engine) followChange(args [][]byte) {
+func (e core) followChange(args [][]byte) {
 	cmd, _ := table.lookup(args)
 	if cmd == nil {
 		return
@@ -114,10 +113,7 @@ func (e *Engine) followChange(args [][]byte) {
 		return
 	}
 	at := e.SlotOf(key)
-	if !e.moves.leaving.Has(at) || e.Defects.Has(defect.AtomicWithoutChanges) ||
-		e.Defects.Has(defect.AtomicWithoutScripts) && e.call[0].Cmd.Group == "scripting" ||
-		e.Defects.Has(defect.AtomicWithoutDeletions) && (Is(args[0], "DEL") || Is(args[0], "UNLINK")) ||
-		e.Defects.Has(defect.AtomicWithoutExpiries) && (Is(args[0], "PEXPIREAT") || Is(args[0], "PERSIST")) {
+	if !e.moves.leaving.Has(at) {
 		return
 	}
 	m := e.moveOf(at)
@@ -143,7 +139,7 @@ func (e *Engine) followChange(args [][]byte) {
 }
 
 // holdIfReady pauses writes to the slots, once the target has asked for it and little is left to send.
-func (e *Engine) holdIfReady(m *slotMove) {
+func (e core) holdIfReady(m *slotMove) {
 	if !m.asked || m.main == nil || e.host.Unwritten(m.main) > holdBytes {
 		return
 	}
@@ -153,7 +149,7 @@ func (e *Engine) holdIfReady(m *slotMove) {
 }
 
 // stopSending ends the pause and the sending of changes. Paused clients are redirected.
-func (e *Engine) stopSending(m *slotMove) {
+func (e core) stopSending(m *slotMove) {
 	if m.copying != nil {
 		m.copying.snapshot.Stop()
 		m.copying = nil
@@ -174,8 +170,6 @@ type commandWriter struct {
 	family rdb.Family
 	words  [][]byte
 	text   []byte
-
-	timeless bool // expiries are left out, on a node with a defect
 }
 
 // Len is the length of what Take would return.
@@ -197,9 +191,6 @@ var (
 // Key writes a string as SET and other values as RESTORE.
 func (w *commandWriter) Key(key []byte, v keyspace.Value) {
 	w.keys++
-	if w.timeless {
-		v.ExpireAt = 0
-	}
 	var digits [20]byte
 	at := strconv.AppendInt(digits[:0], int64(v.ExpireAt), 10)
 	switch {

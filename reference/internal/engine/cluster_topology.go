@@ -1,12 +1,10 @@
 package engine
 
 import (
-	"slices"
 	"strconv"
 
 	"github.com/clusterspec/clusterspec/reference/bus"
 	"github.com/clusterspec/clusterspec/reference/cluster"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
@@ -45,12 +43,12 @@ type placeholder struct {
 }
 
 // topologyKey returns the key for a reply written now.
-func (e *Engine) topologyKey() topologyKey {
+func (e core) topologyKey() topologyKey {
 	return topologyKey{e.Cluster.Version(), *e.clientView(), e.secured(), e.offset(e.Cluster.Myself()) != 0}
 }
 
 // offset returns a node's replication offset. Our own is more recent than the one on the bus.
-func (e *Engine) offset(p *cluster.Peer) uint64 {
+func (e core) offset(p *cluster.Peer) uint64 {
 	if p.IsMyself() && e.Source != nil {
 		return uint64(e.Source.Offset())
 	}
@@ -58,10 +56,10 @@ func (e *Engine) offset(p *cluster.Peer) uint64 {
 }
 
 // reply returns the cached reply for a RESP version, and writes it first if it is stale.
-func (e *Engine) reply(cache *[protocols]cachedReply, proto int, write func(*resp.Writer, *cachedReply)) *cachedReply {
+func (e core) reply(cache *[protocols]cachedReply, proto int, write func(*resp.Writer, *cachedReply)) *cachedReply {
 	proto = max(proto, oldestProtocol)
 	r := &cache[proto-oldestProtocol]
-	if key := e.topologyKey(); !r.made || r.from != key && !e.Defects.Has(defect.TopologyCached) {
+	if key := e.topologyKey(); !r.made || r.from != key {
 		*r = cachedReply{made: true, from: key}
 		w := resp.Writer{Proto: proto}
 		write(&w, r)
@@ -71,20 +69,14 @@ func (e *Engine) reply(cache *[protocols]cachedReply, proto int, write func(*res
 }
 
 // secured reports whether the client of the running request uses TLS.
-func (e *Engine) secured() bool {
-	if e.Defects.Has(defect.OnePortForAll) {
-		return e.Cluster.Secured()
-	}
+func (e core) secured() bool {
 	return e.caller != nil && e.caller.Secured
 }
 
 // port returns a node's port for that client.
-func (e *Engine) port(p *cluster.Peer) uint16 { return e.Cluster.PortFor(p, e.secured()) }
+func (e core) port(p *cluster.Peer) uint16 { return e.Cluster.PortFor(p, e.secured()) }
 
-func slots(c *Call, m *cluster.Machine) {
-	if c.InScript && c.Session.Secured {
-		c.CrashWith(defect.ScriptedSlotsCrash)
-	}
+func (c coreCall) slots(m *cluster.Machine) {
 	r := c.reply(&c.topology.slots, c.Reply.Proto, func(w *resp.Writer, _ *cachedReply) { c.writeSlots(w, m) })
 	c.Reply.Reserve(len(r.bytes))
 	c.Reply.Buf = append(c.Reply.Buf, r.bytes...)
@@ -97,7 +89,7 @@ type ownedRange struct {
 }
 
 // ownedRanges returns the ranges of slots with one owner, in ascending order.
-func (e *Engine) ownedRanges(m *cluster.Machine) []ownedRange {
+func (e core) ownedRanges(m *cluster.Machine) []ownedRange {
 	var ranges []ownedRange
 	for n := range slot.Count {
 		s := slot.Slot(n)
@@ -105,8 +97,7 @@ func (e *Engine) ownedRanges(m *cluster.Machine) []ownedRange {
 		if owner == nil {
 			continue
 		}
-		if last := len(ranges) - 1; last >= 0 && ranges[last].owner == owner &&
-			(ranges[last].To == s-1 || e.Defects.Has(defect.SlotsMergeGaps)) {
+		if last := len(ranges) - 1; last >= 0 && ranges[last].owner == owner && ranges[last].To == s-1 {
 			ranges[last].To = s
 		} else {
 			ranges = append(ranges, ownedRange{slot.Range{From: s, To: s}, owner})
@@ -116,25 +107,15 @@ func (e *Engine) ownedRanges(m *cluster.Machine) []ownedRange {
 }
 
 // writeSlots writes CLUSTER SLOTS: each range with its owner and those replicas that have data.
-func (e *Engine) writeSlots(w *resp.Writer, m *cluster.Machine) {
+func (e core) writeSlots(w *resp.Writer, m *cluster.Machine) {
 	ranges := e.ownedRanges(m)
-	if e.Defects.Has(defect.SlotsWithoutFailed) {
-		ranges = slices.DeleteFunc(ranges, func(r ownedRange) bool { return r.owner.Failed() })
-	}
 	w.Array(len(ranges))
 	for _, r := range ranges {
 		nodes := []*cluster.Peer{r.owner}
 		for _, p := range r.owner.Replicas {
-			if e.Defects.Has(defect.SlotsWithoutReplicas) {
-				break
-			}
-			if (!p.Failed() || e.Defects.Has(defect.SlotsListFailed)) &&
-				(e.offset(p) != 0 || e.Defects.Has(defect.SlotsListBlank)) {
+			if !p.Failed() && e.offset(p) != 0 {
 				nodes = append(nodes, p)
 			}
-		}
-		if at := slices.Index(nodes, m.Myself()); at > 0 && e.Defects.Has(defect.AskedNamedFirst) {
-			nodes[0], nodes[at] = nodes[at], nodes[0]
 		}
 		w.Array(2 + len(nodes))
 		w.Int(int64(r.From))
@@ -146,10 +127,10 @@ func (e *Engine) writeSlots(w *resp.Writer, m *cluster.Machine) {
 }
 
 // writeSlotsNode writes a node of CLUSTER SLOTS: its endpoint, port and id, and its other addresses as metadata.
-func (e *Engine) writeSlotsNode(w *resp.Writer, p *cluster.Peer) {
+func (e core) writeSlotsNode(w *resp.Writer, p *cluster.Peer) {
 	view := e.clientView()
 	w.Array(4)
-	if view.endpoints == endpointUnknown && !e.Defects.Has(defect.UnknownEndpointAsText) {
+	if view.endpoints == endpointUnknown {
 		w.Null()
 	} else {
 		w.BulkString(view.endpoint(p))
@@ -174,15 +155,12 @@ func (e *Engine) writeSlotsNode(w *resp.Writer, p *cluster.Peer) {
 }
 
 // showsZone reports whether replies contain a node's availability zone.
-func (e *Engine) showsZone(p *cluster.Peer) bool {
+func (e core) showsZone(p *cluster.Peer) bool {
 	return p.Zone != "" && !e.Lacks(release.ShardIDs)
 }
 
-func shards(c *Call, m *cluster.Machine) {
+func (c coreCall) shards(m *cluster.Machine) {
 	proto := c.Reply.Proto
-	if c.Defects.Has(defect.ShardsFlat) {
-		proto = oldestProtocol
-	}
 	r := c.reply(&c.topology.shards, proto, func(w *resp.Writer, r *cachedReply) { c.writeShards(w, r, m) })
 	c.Reply.Reserve(len(r.bytes) + len(r.placeholders)*maxHealthBytes)
 	b, from := c.Reply.Buf, 0
@@ -198,16 +176,12 @@ func shards(c *Call, m *cluster.Machine) {
 const maxHealthBytes = len("$18\r\nreplication-offset\r\n:18446744073709551615\r\n$6\r\nhealth\r\n$7\r\nloading\r\n")
 
 // appendHealth writes the content of a placeholder. It is optimised, as each reply has many.
-func (e *Engine) appendHealth(b []byte, p *cluster.Peer) []byte {
+func (e core) appendHealth(b []byte, p *cluster.Peer) []byte {
 	offset := e.offset(p)
-	shown := offset
-	if e.Defects.Has(defect.ShardsWithoutOffset) {
-		shown = 0
-	}
 	b = append(b, "$18\r\nreplication-offset\r\n:"...)
-	b = strconv.AppendInt(b, int64(shown), 10)
+	b = strconv.AppendInt(b, int64(offset), 10)
 	switch {
-	case p.Failed() && !e.Defects.Has(defect.ShardsAllOnline):
+	case p.Failed():
 		return append(b, "\r\n$6\r\nhealth\r\n$4\r\nfail\r\n"...)
 	case p.IsReplica() && offset == 0:
 		return append(b, "\r\n$6\r\nhealth\r\n$7\r\nloading\r\n"...)
@@ -216,14 +190,11 @@ func (e *Engine) appendHealth(b []byte, p *cluster.Peer) []byte {
 }
 
 // writeShards writes CLUSTER SHARDS. As in Redis 7.2, a shard is the set of nodes with the same shard id.
-func (e *Engine) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine) {
+func (e core) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine) {
 	var order []bus.NodeID
 	members := make(map[bus.NodeID][]*cluster.Peer)
 	for _, p := range m.Peers() {
 		if p.InHandshake() {
-			e.CrashWith(defect.HandshakeCrashesShards)
-		}
-		if p.InHandshake() || p.IsPrimary() && p.SlotCount() == 0 && e.Defects.Has(defect.ShardsWithoutEmpty) {
 			continue
 		}
 		if members[p.ShardID] == nil {
@@ -251,9 +222,9 @@ func (e *Engine) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine)
 }
 
 // writeShardSlots writes the slots of a shard's primary as pairs of first and last.
-func (e *Engine) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
+func (e core) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
 	for _, p := range members {
-		if p.SlotCount() == 0 && !(e.Defects.Has(defect.FailedHidesShard) && p.IsPrimary()) {
+		if p.SlotCount() == 0 {
 			continue
 		}
 		var ends []slot.Slot
@@ -262,10 +233,6 @@ func (e *Engine) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
 		}
 		w.Array(len(ends))
 		for _, s := range ends {
-			if e.Defects.Has(defect.ShardSlotsAsText) {
-				w.BulkString(strconv.Itoa(int(s)))
-				continue
-			}
 			w.Int(int64(s))
 		}
 		return
@@ -274,12 +241,12 @@ func (e *Engine) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
 }
 
 // writeShardsNode writes a node of CLUSTER SHARDS up to its placeholder.
-func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
+func (e core) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	plain, secured := p.Port, p.PlainPort
 	if e.Cluster.Secured() {
 		plain, secured = secured, plain
 	}
-	named := p.Hostname != "" || e.Defects.Has(defect.ShardsEmptyHostname)
+	named := p.Hostname != ""
 	w.Map(6 + CountTrue(plain != 0, secured != 0, named, e.showsZone(p)))
 	w.BulkString("id")
 	w.BulkString(p.ID.String())
@@ -294,9 +261,6 @@ func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	w.BulkString("ip")
 	w.BulkString(e.clientView().ip(p))
 	endpoint := e.clientView().endpoint(p)
-	if e.Defects.Has(defect.ShardsIgnoreEndpoint) {
-		endpoint = p.IP
-	}
 	w.BulkString("endpoint")
 	w.BulkString(endpoint)
 	if named {

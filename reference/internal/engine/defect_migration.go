@@ -63,3 +63,19 @@ func (e *Engine) keysListed(s slot.Slot, keys [][]byte) [][]byte {
 	}
 	return e.listed[s]
 }
+
+// timelessWriter leaves out the expiries of keys.
+type timelessWriter struct{ *commandWriter }
+
+func (w timelessWriter) Key(key []byte, v keyspace.Value) {
+	v.ExpireAt = 0
+	w.commandWriter.Key(key, v)
+}
+
+// distortWriter returns the writer for the keys of an atomic migration.
+func (e *Engine) distortWriter(w *commandWriter) keyspace.Visitor {
+	if e.Defects.Has(defect.AtomicDropsTTL) {
+		return timelessWriter{w}
+	}
+	return w
+}

@@ -49,15 +49,6 @@ func (e *Engine) gatherDistorted(c *Call, f *facts) {
 // distortKeys applies the defects about the keys of a request.
 func (e *Engine) distortKeys(c *Call, f *facts) {
 	has := e.Defects.Has
-	if c.Session.ReadOnly && c.Cmd.Flags.Has(ReadOnly) && has(defect.ReadOnlyGetsNil) {
-		f.migrating = false
-	}
-	if f.migrating && has(defect.MigrateGetsAsk) {
-		f.migrates = false
-	}
-	if slices.ContainsFunc(recountDefects, has) {
-		e.recountKeys(c, f)
-	}
 	if f.crossed {
 		return
 	}
@@ -66,36 +57,6 @@ func (e *Engine) distortKeys(c *Call, f *facts) {
 	}
 	f.crossed = e.mistakesValues(c)
 	e.distortOpenSlot(f)
-}
-
-// recountDefects are the defects for which the keys have to be visited again.
-var recountDefects = []defect.Defect{
-	defect.TwoKeysChecked, defect.NoCrossSlot, defect.ExecCrossesSlots, defect.SameKeyIsSeveral, defect.ExpiredIsThere,
-	defect.BrpopChecksFirst, defect.SortStoresAnywhere, defect.StoreDistAnywhere, defect.MigrateGetsAsk,
-}
-
-// recountKeys repeats the loop of lookAtKeys with the recountDefects.
-func (e *Engine) recountKeys(c *Call, f *facts) {
-	has := e.Defects.Has
-	f.crossed, f.several, f.present, f.missing = false, false, false, false
-	checksSlots := !has(defect.NoCrossSlot) && !(f.queued != nil && has(defect.ExecCrossesSlots))
-	counts := !f.channels && !f.migrates && (f.migrating || f.importing && !c.Cmd.Keys.isOne())
-	var keys keyWalk
-	keys.begin(c)
-	for key, ok := keys.next(); ok && !(f.several && has(defect.TwoKeysChecked)); key, ok = keys.next() {
-		if !bytes.Equal(key, c.first) && !e.overlooks(c, key) {
-			if checksSlots && e.SlotOf(key) != c.firstSlot {
-				f.crossed = true
-				return
-			}
-			f.several = true
-		}
-		if counts {
-			f.several = f.several || (f.missing || f.present) && has(defect.SameKeyIsSeveral)
-			there := e.seemsToExist(c.firstSlot, key)
-			f.present, f.missing = f.present || there, f.missing || !there
-		}
-	}
 }
 
 // distortOpenSlot applies the defects that ignore or confuse the state of a slot.
@@ -236,4 +197,10 @@ func (e *Engine) overlooks(c *Call, key []byte) bool {
 	}
 	at := slices.IndexFunc(c.Args, func(word []byte) bool { return len(word) > 0 && &word[0] == &key[0] })
 	return at > 0 && Is(c.Args[at-1], option)
+}
+
+// endsInError reports whether the last reply is an error.
+func endsInError(replies []byte) bool {
+	line := bytes.TrimSuffix(replies, []byte("\r\n"))
+	return bytes.HasPrefix(line[bytes.LastIndexByte(line, '\n')+1:], []byte{'-'})
 }

@@ -7,20 +7,19 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
 // Execute runs a client's request. args are valid during the call only.
-func (e *Engine) Execute(s *Session, args [][]byte) Status {
+func (e core) Execute(s *Session, args [][]byte) Status {
 	r := []Request{{Args: args}}
 	e.Prepare(r)
 	return e.ExecutePrepared(s, &r[0])
 }
 
 // ExecutePrepared runs a request that was parsed by Prepare.
-func (e *Engine) ExecutePrepared(s *Session, r *Request) Status {
+func (e core) ExecutePrepared(s *Session, r *Request) Status {
 	if s.move != nil {
 		return e.receiveMove(s, r.Args)
 	}
@@ -41,9 +40,6 @@ func (e *Engine) ExecutePrepared(s *Session, r *Request) Status {
 		e.shareTime()
 	}
 	if status == Parked {
-		if e.Defects.Has(defect.PauseForgetsAsking) {
-			s.Asking = false
-		}
 		return Parked
 	}
 	s.requests++
@@ -69,7 +65,7 @@ func (e *Engine) ExecutePrepared(s *Session, r *Request) Status {
 
 // executeForReplica runs a request on the link of a replica. A reply would be mistaken for a part of the stream, so a
 // command with a reply closes the link (prepareClientToWrite).
-func (e *Engine) executeForReplica(s *Session, r *Request) Status {
+func (e core) executeForReplica(s *Session, r *Request) Status {
 	e.silenced.Buf = e.silenced.Buf[:0]
 	e.caller, s.lastCommand = s, r.cmd
 	status := e.dispatch(s, r)
@@ -95,32 +91,14 @@ func (e *Engine) executeForReplica(s *Session, r *Request) Status {
 }
 
 // endsAsking reports whether the request consumes the ASKING flag. A transaction is one request.
-func (e *Engine) endsAsking(s *Session, r *Request) bool {
-	switch {
-	case e.Defects.Has(defect.AskingSticks):
-		return false
-	case r.cmd != nil && r.cmd.Name == "asking":
-		return r.more && e.Defects.Has(defect.AskingAlone)
-	case s.queue != nil:
-		return e.Defects.Has(defect.AskingLostInMulti)
-	case r.cmd != nil && r.cmd.Name == "discard" && e.Defects.Has(defect.DiscardKeepsAsking):
-		return false
-	}
-	return !e.Defects.Has(defect.ErrorsKeepAsking) || !endsInError(s.Reply.Buf)
-}
-
-// endsInError reports whether the last reply is an error.
-func endsInError(replies []byte) bool {
-	line := bytes.TrimSuffix(replies, []byte("\r\n"))
-	return bytes.HasPrefix(line[bytes.LastIndexByte(line, '\n')+1:], []byte{'-'})
+func (e core) endsAsking(s *Session, r *Request) bool {
+	asks := r.cmd != nil && r.cmd.Name == "asking"
+	return !asks && s.queue == nil
 }
 
 // Apply runs a command from our primary. It has no reply and is not propagated, because the node relays the stream
 // unchanged.
-func (e *Engine) Apply(args [][]byte) {
-	if e.minReplicas.replicas > 0 && e.dropsWrite(args) {
-		return
-	}
+func (e core) Apply(args [][]byte) {
 	if reply := e.executeTrusted(args); isError(reply) {
 		e.stats.unapplied++
 		e.Host.Unapplied(string(args[0]), string(bytes.TrimRight(reply, "\r\n")))
@@ -128,14 +106,14 @@ func (e *Engine) Apply(args [][]byte) {
 }
 
 // Replay runs a command of the append-only file. After an error, the rest of the file cannot be applied.
-func (e *Engine) Replay(args [][]byte) error {
+func (e core) Replay(args [][]byte) error {
 	e.executeTrusted(args)
 	return e.Replayed(args)
 }
 
 // ReplayInParts is Replay for a command that is not part of a transaction. If it is a long script, it is paused: once
 // RunsScript returns false, call Replayed.
-func (e *Engine) ReplayInParts(args [][]byte) error {
+func (e core) ReplayInParts(args [][]byte) error {
 	e.replaysAlone = true
 	e.executeTrusted(args)
 	e.replaysAlone = false
@@ -146,7 +124,7 @@ func (e *Engine) ReplayInParts(args [][]byte) error {
 }
 
 // Replayed returns the result of ReplayInParts for a script that was paused.
-func (e *Engine) Replayed(args [][]byte) error {
+func (e core) Replayed(args [][]byte) error {
 	reply := e.upstream.Reply.Buf
 	if !isError(reply) {
 		return nil
@@ -168,7 +146,7 @@ func (e *Engine) Replayed(args [][]byte) error {
 func isError(reply []byte) bool { return len(reply) > 0 && reply[0] == '-' }
 
 // executeTrusted runs a command from our primary or from a file, and returns the reply.
-func (e *Engine) executeTrusted(args [][]byte) []byte {
+func (e core) executeTrusted(args [][]byte) []byte {
 	e.BeginWork()
 	s := &e.upstream
 	s.Reply.Buf = s.Reply.Buf[:0]
@@ -185,7 +163,7 @@ func (e *Engine) executeTrusted(args [][]byte) []byte {
 
 // dispatch makes the checks that all commands share, in the order of processCommand, and then runs or queues the
 // command or replies with an error.
-func (e *Engine) dispatch(s *Session, r *Request) Status {
+func (e core) dispatch(s *Session, r *Request) Status {
 	cmd, args := r.cmd, r.Args
 	if cmd == nil {
 		return e.rejectUnknown(s, r.container, args)
@@ -197,18 +175,17 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 		if s.locked && !cmd.Flags.Has(NoAuth) && e.Differs(release.NoAuthFirst) {
 			return e.reject(s, cmd, errNoAuth)
 		}
-		e.crashAtObject(args)
 		return e.reject(s, cmd, ErrWrongArity(cmd.ShownName()))
 	}
 	flags := cmd.Flags
 	if cmd.FlagsOf != nil {
-		flags = cmd.FlagsOf(e, args)
+		flags = cmd.FlagsOf(e.Engine, args)
 	}
 	if flags.Has(Protected) && !e.mayDebug(s) {
 		return e.reject(s, cmd, errDebugNotAllowed)
 	}
 	if s.guarded {
-		if text := e.forbids(s, cmd, args); text != "" && !e.redirectsFirst(r) {
+		if text := e.forbids(s, cmd, args); text != "" {
 			return e.reject(s, cmd, text)
 		}
 	}
@@ -226,7 +203,6 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 	if e.Cluster != nil && !s.Primary && (cmd.Keys.any() || cmd.Name == "exec") {
 		c.first, c.firstSlot = r.key, r.slot
 		if to := e.route(c); to.verdict != serveHere {
-			e.crashAtRedirect(c, to)
 			return e.redirect(c, to)
 		}
 	}
@@ -247,12 +223,10 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 	if e.minReplicas.replicas > 0 && flags.Has(Write) && !s.Primary && e.lacksReplicas() {
 		return e.reject(s, cmd, errFewReplicas)
 	}
-	if flags.Has(Write) && e.refusesWrites() && !s.Primary && !e.Defects.Has(defect.ReplicaFlushes) &&
-		!e.takeHeldWrite(s) {
+	if flags.Has(Write) && e.refusesWrites() && !s.Primary {
 		return e.reject(s, cmd, errReadOnlyReplica)
 	}
-	if s.subscribed() && s.Reply.Proto != 3 && !flags.Has(InSubscription) &&
-		!e.Defects.Has(defect.SubscribersRunAnything) {
+	if s.subscribed() && s.Reply.Proto != 3 && !flags.Has(InSubscription) {
 		return e.reject(s, cmd, errSubscribed(cmd.Name))
 	}
 	if e.replica && !allowed.Has(Stale) && !s.Primary && e.isStale() {
@@ -264,7 +238,7 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 	if flags.Has(NoAsyncLoading) && !s.Primary && e.loadsAside() {
 		return e.reject(s, cmd, errLoading)
 	}
-	if s.Replica != nil && flags.Has(Write|MayReplicate|ReadOnly) && !e.Defects.Has(defect.ReplicaLinksWrite) {
+	if s.Replica != nil && flags.Has(Write|MayReplicate|ReadOnly) {
 		return e.reject(s, cmd, errReplicaLink)
 	}
 	if e.scripts.running != nil && !flags.Has(AllowBusy) && !s.Primary {
@@ -298,13 +272,12 @@ func (e *Engine) dispatch(s *Session, r *Request) Status {
 }
 
 // rejectUnknown replies to an unknown command.
-func (e *Engine) rejectUnknown(s *Session, container *Command, args [][]byte) Status {
-	if (Is(args[0], "HOST:") || Is(args[0], "POST")) && !e.Defects.Has(defect.BrowsersAnswered) {
+func (e core) rejectUnknown(s *Session, container *Command, args [][]byte) Status {
+	if Is(args[0], "HOST:") || Is(args[0], "POST") {
 		// a cross-protocol attack by a browser; it gets no reply (securityWarningCommand)
 		return Closing
 	}
 	if container != nil {
-		e.crashAtObject(args)
 		return e.reject(s, nil, errUnknownSubcommand(args[1], strings.ToUpper(container.Name)))
 	}
 	text := errUnknownCommand(args)
@@ -318,7 +291,7 @@ func (e *Engine) rejectUnknown(s *Session, container *Command, args [][]byte) St
 }
 
 // notInTransaction is the error for a command that transactions cannot contain. Valkey names it.
-func (e *Engine) notInTransaction(cmd *Command) string {
+func (e core) notInTransaction(cmd *Command) string {
 	if e.Differs(release.NameInTransactionErrors) {
 		return "ERR Command '" + cmd.Name + "' not allowed inside a transaction"
 	}
@@ -327,14 +300,14 @@ func (e *Engine) notInTransaction(cmd *Command) string {
 
 // reject replies with an error to a request that was not run. An open transaction can no longer succeed; if EXEC itself
 // is rejected, the transaction ends.
-func (e *Engine) reject(s *Session, cmd *Command, text string) Status {
+func (e core) reject(s *Session, cmd *Command, text string) Status {
 	if cmd != nil {
 		e.stats.of(cmd).rejected++
 	}
 	if cmd != nil && cmd.Name == "exec" {
 		e.discard(s)
 		text = errExecAbortedBy(text)
-	} else if s.queue != nil && !e.Defects.Has(defect.RefusalKeepsMulti) {
+	} else if s.queue != nil {
 		s.queue.broken = true
 	}
 	w := e.replyTo(s)
@@ -345,16 +318,16 @@ func (e *Engine) reject(s *Session, cmd *Command, text string) Status {
 }
 
 // newCall returns a Call for a request, in memory that is reused.
-func (e *Engine) newCall(s *Session, cmd *Command, args [][]byte) *Call {
+func (e core) newCall(s *Session, cmd *Command, args [][]byte) *Call {
 	c := &e.call[e.depth]
 	// Clear it first and then set the fields: a composite literal would be built elsewhere and copied, 3 % of a GET.
 	*c = Call{}
-	c.Engine, c.Session, c.Cmd, c.Args, c.flags, c.Reply = e, s, cmd, args, cmd.Flags, e.replyTo(s)
+	c.Engine, c.Session, c.Cmd, c.Args, c.flags, c.Reply = e.Engine, s, cmd, args, cmd.Flags, e.replyTo(s)
 	return c
 }
 
 // replyTo returns the writer for replies to a session. CLIENT REPLY does not suppress Pub/Sub messages.
-func (e *Engine) replyTo(s *Session) *resp.Writer {
+func (e core) replyTo(s *Session) *resp.Writer {
 	if (s.silence == answerAll || s.silence == skipNext) && s.Replica == nil {
 		return &s.Reply
 	}
@@ -363,7 +336,7 @@ func (e *Engine) replyTo(s *Session) *resp.Writer {
 }
 
 // mayDebug reports whether a client may use DEBUG (enable-debug-command).
-func (e *Engine) mayDebug(s *Session) bool {
+func (e core) mayDebug(s *Session) bool {
 	switch e.Config.String("enable-debug-command") {
 	case "yes":
 		return true
@@ -374,7 +347,7 @@ func (e *Engine) mayDebug(s *Session) bool {
 }
 
 // run executes a command, updates its statistics and propagates its changes (call).
-func (e *Engine) run(c *Call) Status {
+func (e core) run(c *Call) Status {
 	if len(e.untimed) > 0 && !c.Cmd.quick {
 		e.shareTime()
 	}
@@ -417,11 +390,10 @@ func (e *Engine) run(c *Call) Status {
 }
 
 // conclude propagates the changes of a command.
-func (e *Engine) conclude(c *Call) {
+func (e core) conclude(c *Call) {
 	if c.Changes > 0 {
 		e.stats.changes += c.Changes
-		if !c.Rewritten && c.Cmd.Flags.Has(Write) && !(e.Defects.Has(defect.StoresStayHere) &&
-			strings.HasSuffix(c.Cmd.Name, "store")) {
+		if !c.Rewritten && c.Cmd.Flags.Has(Write) {
 			e.propagate(c.Args...)
 		}
 	}

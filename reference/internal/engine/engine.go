@@ -150,6 +150,14 @@ type Engine struct {
 	monitors                    []*Session // MONITOR
 }
 
+// core and coreCall have the methods of Engine and Call that are the cluster's: dispatch, routing, key access and the
+// cluster commands. They know nothing of deliberate errors, which are edits in defects.edits. internal/twin generates
+// the methods of Engine and Call from both.
+type (
+	core     struct{ *Engine }
+	coreCall struct{ *Call }
+)
+
 // Process describes the process for INFO. Zero fields are omitted.
 type Process struct {
 	ID         int    // process_id

@@ -3,7 +3,6 @@ package engine
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/config"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/slot"
@@ -14,64 +13,43 @@ import (
 // lookup reads the value of a key into v, which must be zero, unless it has expired. On a primary it deletes an expired
 // key and propagates that; a replica hides it until the primary deletes it, except from the primary's own commands
 // (expireIfNeeded). uses updates the access time for OBJECT IDLETIME.
-func (e *Engine) lookup(at slot.Slot, key []byte, v *keyspace.Value, fromPrimary, uses bool) (ok bool) {
+func (e core) lookup(at slot.Slot, key []byte, v *keyspace.Value, fromPrimary, uses bool) (ok bool) {
 	if uses {
 		ok = e.DB.Use(at, key, v)
 	} else {
 		*v, ok = e.DB.Get(at, key)
 	}
-	if !ok || !e.isExpired(v.ExpireAt) || fromPrimary && !e.Defects.Has(defect.HidesFromPrimary) {
+	if !ok || !e.isExpired(v.ExpireAt) || fromPrimary {
 		return ok
-	}
-	if e.replica && e.Defects.Has(defect.ReplicaShowsExpired) {
-		return true
 	}
 	if e.importing && !e.replica && e.caller != nil && e.caller.importSource {
 		return true
 	}
-	if !e.replica && !e.importing && (!e.pauses.stopWrites() || e.Defects.Has(defect.ExpiresInHandover)) {
-		muted := e.outgoing.muted
-		e.outgoing.muted = muted || e.Defects.Has(defect.AccessExpiresHere)
+	if !e.replica && !e.importing && !e.pauses.stopWrites() {
 		e.expire(at, key)
-		e.outgoing.muted = muted
-	}
-	if e.replica && e.Defects.Has(defect.ReplicaExpires) {
-		e.DB.Delete(at, key)
 	}
 	*v = keyspace.Value{}
 	return false
 }
 
 // exists reports whether a key exists and has not expired, without side effects.
-func (e *Engine) exists(at slot.Slot, key []byte) bool {
+func (e core) exists(at slot.Slot, key []byte) bool {
 	v, ok := e.DB.Get(at, key)
 	return ok && !e.isExpired(v.ExpireAt)
 }
 
 // isExpired reports whether an expiry time has passed.
-func (e *Engine) isExpired(expireAt clock.Millis) bool { return expireAt != 0 && e.Now.Wall > expireAt }
+func (e core) isExpired(expireAt clock.Millis) bool { return expireAt != 0 && e.Now.Wall > expireAt }
 
 // expire deletes an expired key and propagates that.
-func (e *Engine) expire(at slot.Slot, key []byte) {
+func (e core) expire(at slot.Slot, key []byte) {
 	e.stats.expired++
-	if !e.Defects.Has(defect.ExpiryStaysHere) {
-		e.propagate(WordDel, key)
-	}
+	e.propagate(WordDel, key)
 	e.DB.Delete(at, key)
-	if e.notifications.events != 0 && !e.Defects.Has(defect.ExpiredWithoutEvent) {
+	if e.notifications.events != 0 {
 		e.Notify(config.ExpiredEvents, "expired", key)
 	}
-	switch {
-	case e.Defects.Has(defect.ExpiredStaysCached):
-		e.touchWatched(key)
-	case e.Defects.Has(defect.ExpiredUnwatched):
-		watched := e.watched
-		e.watched = nil
-		e.touch(key)
-		e.watched = watched
-	default:
-		e.touch(key)
-	}
+	e.touch(key)
 }
 
 // LookupRead returns the value of a key for reading.
@@ -81,7 +59,7 @@ func (c *Call) LookupRead(key []byte) (v keyspace.Value, ok bool) {
 }
 
 // LookupInto is LookupRead into v, which must be zero.
-func (c *Call) LookupInto(key []byte, v *keyspace.Value) bool {
+func (c coreCall) LookupInto(key []byte, v *keyspace.Value) bool {
 	uses := !c.Cmd.Flags.Has(Peeks) && (!c.Session.noTouch || c.Cmd.Name == "touch") && !c.eviction.policy.readsApart
 	ok := c.lookup(c.SlotOfKey(key), key, v, c.Session.Primary, uses)
 	if ok {
@@ -96,7 +74,7 @@ func (c *Call) LookupInto(key []byte, v *keyspace.Value) bool {
 }
 
 // LookupWrite returns the value of a key for writing.
-func (c *Call) LookupWrite(key []byte) (v keyspace.Value, ok bool) {
+func (c coreCall) LookupWrite(key []byte) (v keyspace.Value, ok bool) {
 	at := c.SlotOfKey(key)
 	ok = c.lookup(at, key, &v, c.Session.Primary, !c.Session.noTouch)
 	if v.Object != nil {
@@ -106,28 +84,25 @@ func (c *Call) LookupWrite(key []byte) (v keyspace.Value, ok bool) {
 }
 
 // Store inserts or replaces a key. The expiry is part of the value.
-func (c *Call) Store(key []byte, v keyspace.Value) {
+func (c coreCall) Store(key []byte, v keyspace.Value) {
 	replaced := keyspace.None
 	if c.notifications.events != 0 {
 		replaced = c.noteStore(key)
 	}
-	old := c.watchedText(key)
 	idle, keeps := c.idleToKeep(key)
 	c.DB.Set(c.SlotOfKey(key), key, v)
 	if keeps {
 		c.DB.SetIdle(c.SlotOfKey(key), key, idle)
 	}
 	c.noteExpiring(key, v.ExpireAt)
-	if old == nil || string(old) != string(v.Str) {
-		c.touch(key)
-	}
+	c.touch(key)
 	if c.notifications.events != 0 {
 		c.noteStored(key, replaced, v.Kind)
 	}
 }
 
 // idleToKeep returns the idle time of an existing key if the client must not change it (CLIENT NO-TOUCH).
-func (c *Call) idleToKeep(key []byte) (seconds uint32, keeps bool) {
+func (c coreCall) idleToKeep(key []byte) (seconds uint32, keeps bool) {
 	if !c.Session.noTouch {
 		return 0, false
 	}
@@ -136,18 +111,14 @@ func (c *Call) idleToKeep(key []byte) (seconds uint32, keeps bool) {
 }
 
 // StoreExpiry changes the expiry of a key; 0 removes it.
-func (c *Call) StoreExpiry(key []byte, at clock.Millis) {
+func (c coreCall) StoreExpiry(key []byte, at clock.Millis) {
 	idle, keeps := c.idleToKeep(key)
 	c.DB.SetExpiry(c.SlotOfKey(key), key, at)
 	if keeps {
 		c.DB.SetIdle(c.SlotOfKey(key), key, idle)
 	}
 	c.noteExpiring(key, at)
-	if c.Defects.Has(defect.RenewedStayCached) {
-		c.touchWatched(key)
-	} else {
-		c.touch(key)
-	}
+	c.touch(key)
 	if event := "expire"; c.notifications.events != 0 {
 		if at == 0 {
 			event = "persist"
@@ -157,7 +128,7 @@ func (c *Call) StoreExpiry(key []byte, at clock.Millis) {
 }
 
 // Delete removes a key and reports whether it existed.
-func (c *Call) Delete(key []byte) bool {
+func (c coreCall) Delete(key []byte) bool {
 	if !c.DB.Delete(c.SlotOfKey(key), key) {
 		return false
 	}
@@ -170,21 +141,18 @@ func (c *Call) Delete(key []byte) bool {
 
 // DeleteExpired deletes a key because its new expiry is in the past. Valkey publishes the event expired then, and Redis
 // the event del.
-func (c *Call) DeleteExpired(key []byte) {
+func (c coreCall) DeleteExpired(key []byte) {
 	if c.Differs(release.ExpiredAtOnce) && c.DB.Delete(c.SlotOfKey(key), key) {
 		c.stats.expired++
 		c.touch(key)
 		c.Notify(config.ExpiredEvents, "expired", key)
 		return
 	}
-	if c.Defects.Has(defect.PastExpiryWithoutEvent) {
-		c.NameEvent(NoEvent)
-	}
 	c.Delete(key)
 }
 
 // SlotOfKey is SlotOf, cached for the first key of the request.
-func (c *Call) SlotOfKey(key []byte) slot.Slot {
+func (c coreCall) SlotOfKey(key []byte) slot.Slot {
 	if len(key) > 0 && len(key) == len(c.first) && &key[0] == &c.first[0] {
 		return c.firstSlot
 	}

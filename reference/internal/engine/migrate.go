@@ -6,7 +6,6 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/config"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/migration"
 	"github.com/clusterspec/clusterspec/reference/rdb"
@@ -23,7 +22,7 @@ var migrateCommands = []Command{
 				From: -2, Access: ReadWriteKey | ReturnsValue | DeletesValue | Incomplete}},
 		Group: "generic",
 		Since: "2.6.0", Complexity: "That of DUMP, RESTORE and DEL for each key, plus the transfer",
-		Summary: "Moves keys to another node", Tips: []string{"nondeterministic_output"}, Run: migrate,
+		Summary: "Moves keys to another node", Tips: []string{"nondeterministic_output"}, Run: (*Call).migrate,
 	},
 }
 
@@ -31,7 +30,7 @@ var migrateCommands = []Command{
 const migrateTimeoutMillis = 1000
 
 // migrate starts to move keys. Until Migrated, writes to them are paused and the client has no reply.
-func migrate(c *Call) {
+func (c coreCall) migrate() {
 	if c.InTransaction {
 		c.Error("ERR MIGRATE is not supported inside a transaction: its reply takes as long as the target does")
 		return
@@ -55,30 +54,21 @@ func migrate(c *Call) {
 	if timeout <= 0 {
 		timeout = migrateTimeoutMillis
 	}
-	if c.Defects.Has(defect.MigrateWaits) {
-		timeout = math.MaxInt32
-	}
 	job.TimeoutMillis = clock.Millis(min(timeout, math.MaxInt32))
 	job.DB = int(db)
 	if !slices.ContainsFunc(names, func(key []byte) bool { return c.exists(c.SlotOfKey(key), key) }) {
 		c.stats.misses += len(names)
-		text := "NOKEY"
-		if c.Defects.Has(defect.MigrateNoKeyOK) {
-			text = "OK"
-		}
-		c.Reply.Simple(text)
+		c.Reply.Simple("NOKEY")
 		return
 	}
 	job.Keys, job.Dump, job.DumpOther = copyWords(names), c.dumpMoving(rdb.Redis), c.dumpMoving(rdb.Valkey)
-	if !c.Defects.Has(defect.WritesToMoving) {
-		c.Freeze(job.Keys)
-	}
+	c.Freeze(job.Keys)
 	c.Block(0, nil)
 	c.Host.Migrate(job)
 }
 
 // dumpMoving returns the Dump function of a migration.Job, for Redis or Valkey as the target.
-func (e *Engine) dumpMoving(reader rdb.Family) func(dst, key []byte) (payload []byte, expireAt clock.Millis, ok bool) {
+func (e core) dumpMoving(reader rdb.Family) func(dst, key []byte) (payload []byte, expireAt clock.Millis, ok bool) {
 	database := e.selected
 	return func(dst, key []byte) (payload []byte, expireAt clock.Millis, ok bool) {
 		e.Select(database)
@@ -93,7 +83,7 @@ func (e *Engine) dumpMoving(reader rdb.Family) func(dst, key []byte) (payload []
 }
 
 // migrateOptions parses the options into job and returns the keys, or replies with an error.
-func (c *Call) migrateOptions(job *migration.Job) (names [][]byte, ok bool) {
+func (c coreCall) migrateOptions(job *migration.Job) (names [][]byte, ok bool) {
 	names = c.Args[3:4]
 	for i := 6; i < len(c.Args); i++ {
 		more := len(c.Args) - i - 1
@@ -107,9 +97,6 @@ func (c *Call) migrateOptions(job *migration.Job) (names [][]byte, ok bool) {
 			i++
 		case Is(c.Args[i], "AUTH2") && more >= 2:
 			job.User, job.Password = string(c.Args[i+1]), string(c.Args[i+2])
-			if c.Defects.Has(defect.Auth2WithoutUser) {
-				job.User = ""
-			}
 			i += 2
 		case Is(c.Args[i], "KEYS"):
 			if len(c.Args[3]) != 0 {
@@ -148,21 +135,11 @@ func migrateKeys(args [][]byte) ([]int, error) {
 
 // Migrated ends MIGRATE: it deletes the keys that the target has acknowledged, with one propagated command, and replies
 // to the client. If we became a replica meanwhile, it deletes nothing, as the keys belong to our primary.
-func (e *Engine) Migrated(job *migration.Job) {
+func (e core) Migrated(job *migration.Job) {
 	gone := job.Acked()
 	e.Select(job.Client.(*Session).database)
-	if e.Defects.Has(defect.MigrateLosesKeys) {
-		gone = job.Keys
-	}
-	if !e.replica && (!job.Copy || e.Defects.Has(defect.MigrateCopyDeletes)) &&
-		!e.Defects.Has(defect.MigrateKeepsSource) {
+	if !e.replica && !job.Copy {
 		e.deleteMoved(gone)
-	}
-	if job.Copy && e.Defects.Has(defect.CopyTellsReplicas) {
-		e.Propagate(append([][]byte{WordDel}, gone...)...)
-	}
-	if !job.Copy && len(gone) < len(job.Keys) && e.Defects.Has(defect.RefusedLeaveReplicas) {
-		e.Propagate(append([][]byte{WordDel}, job.Keys[len(gone):]...)...)
 	}
 	e.Thaw(job.Keys)
 	s := job.Client.(*Session)
@@ -181,7 +158,7 @@ func (e *Engine) Migrated(job *migration.Job) {
 }
 
 // deleteMoved deletes keys that another node has now. Usually they are in one slot.
-func (e *Engine) deleteMoved(keys [][]byte) {
+func (e core) deleteMoved(keys [][]byte) {
 	for rest := keys; len(rest) > 0; {
 		at, n := e.SlotOf(rest[0]), 1
 		for n < len(rest) && e.SlotOf(rest[n]) == at {
@@ -190,50 +167,27 @@ func (e *Engine) deleteMoved(keys [][]byte) {
 		e.DB.DeleteAll(at, rest[:n], func(key []byte) {
 			e.stats.changes++
 			e.touchMoved(key)
-			if !e.Defects.Has(defect.MovedWithoutEvent) {
-				e.Notify(config.GenericEvents, "del", key)
-			}
+			e.Notify(config.GenericEvents, "del", key)
 		})
 		rest = rest[n:]
 	}
 	if len(keys) > 0 && e.Propagates() {
-		e.propagateLoss(keys, defect.MovedStayAtReplicas, defect.MovedReturn)
+		e.Propagate(append([][]byte{WordDel}, keys...)...)
 	}
-}
-
-// propagateLoss propagates the deletion of keys that another node has now, except where a defect prevents it.
-func (e *Engine) propagateLoss(keys [][]byte, fromReplicas, fromFile defect.Defect) {
-	e.outgoing.excluded = excludedTargets{e.Defects.Has(fromReplicas), e.Defects.Has(fromFile)}
-	e.Propagate(append([][]byte{WordDel}, keys...)...)
-	e.outgoing.excluded = excludedTargets{}
 }
 
 // touchMoved is touch for a key that was migrated.
-func (e *Engine) touchMoved(key []byte) {
-	switch {
-	case e.Defects.Has(defect.MovedKeyUnwatched):
-	case e.Defects.Has(defect.MovedStaysCached):
-		e.touchWatched(key)
-	default:
-		e.touch(key)
-	}
+func (e core) touchMoved(key []byte) {
+	e.touch(key)
 }
 
 // touchLost is touch for a key whose slot another node has claimed.
-func (e *Engine) touchLost(key []byte) {
-	if e.Defects.Has(defect.LostUnwatched) {
-		e.invalidate(key)
-		return
-	}
-	if e.Defects.Has(defect.LostStaysCached) {
-		e.touchWatched(key)
-		return
-	}
+func (e core) touchLost(key []byte) {
 	e.touch(key)
 }
 
 // DropSlots deletes the keys of slots that another node has taken, and propagates that (delKeysInSlot).
-func (e *Engine) DropSlots(slots *slot.Set) {
+func (e core) DropSlots(slots *slot.Set) {
 	const batch = 1000 // keys per batch
 	keys := make([][]byte, 0, batch)
 	for range e.each {
@@ -241,7 +195,7 @@ func (e *Engine) DropSlots(slots *slot.Set) {
 			for e.DB.LenSlot(s) > 0 {
 				keys = e.DB.AppendKeysInSlot(keys[:0], s, batch)
 				e.DB.DeleteAll(s, keys, e.touchLost)
-				e.propagateLoss(keys, defect.LostStayAtReplicas, defect.LostReturn)
+				e.Propagate(append([][]byte{WordDel}, keys...)...)
 			}
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 
 	"github.com/clusterspec/clusterspec/reference/cluster"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
@@ -19,11 +18,9 @@ type destination struct {
 
 // route decides which node serves a request with keys, or EXEC: it gathers the facts, and facts.decide applies the
 // table. It stores the slot of the first key in c.
-func (e *Engine) route(c *Call) destination {
+func (e core) route(c *Call) destination {
 	var f facts
 	switch m := e.Cluster; {
-	case e.Defects != (defect.Set{}):
-		e.gatherDistorted(c, &f)
 	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // the fast path for almost all requests
 		if m.Owns(c.firstSlot) {
 			return destination{}
@@ -48,14 +45,14 @@ func (e *Engine) route(c *Call) destination {
 }
 
 // gather collects all facts about a request.
-func (e *Engine) gather(c *Call, f *facts) {
+func (e core) gather(c *Call, f *facts) {
 	e.lookAtKeys(c, f)
 	e.lookAtState(c, f)
 	e.lookAtOwner(c, f)
 }
 
 // lookAtKeys determines the slot, and whether all keys are in it and on this node.
-func (e *Engine) lookAtKeys(c *Call, f *facts) {
+func (e core) lookAtKeys(c *Call, f *facts) {
 	var keys keyWalk
 	keys.begin(c)
 	f.queued = keys.queue
@@ -101,7 +98,7 @@ func (e *Engine) lookAtKeys(c *Call, f *facts) {
 
 // lookAtDatabases determines whether the keys of an open slot are on this node, if there are several databases. A
 // transaction may select others, so its keys only count at EXEC.
-func (e *Engine) lookAtDatabases(c *Call, f *facts, counts bool) {
+func (e core) lookAtDatabases(c *Call, f *facts, counts bool) {
 	requests := []request{{c.Cmd, c.Args}}
 	if f.queued != nil {
 		requests = f.queued.requests
@@ -126,7 +123,7 @@ func (e *Engine) lookAtDatabases(c *Call, f *facts, counts bool) {
 }
 
 // leavesDatabase reports whether a request is MOVE, or COPY to another database.
-func (e *Engine) leavesDatabase(r request) bool {
+func (e core) leavesDatabase(r request) bool {
 	for i := 3; r.cmd.Name == "copy" && i+1 < len(r.args); i++ {
 		if number, ok := resp.ParseInt(r.args[i+1]); Is(r.args[i], "DB") && (!ok || number != int64(e.selected)) {
 			return true
@@ -136,7 +133,7 @@ func (e *Engine) leavesDatabase(r request) bool {
 }
 
 // lookAtState determines the state of the cluster and the flags of the client.
-func (e *Engine) lookAtState(c *Call, f *facts) {
+func (e core) lookAtState(c *Call, f *facts) {
 	f.writes = c.flags.Has(Write)
 	f.asking = c.Session.Asking || c.Cmd.Flags.Has(AsksItself)
 	if e.Cluster.Up() {
@@ -150,7 +147,7 @@ func (e *Engine) lookAtState(c *Call, f *facts) {
 }
 
 // lookAtOwner determines whether this node is the slot's owner or its replica, and whether a replica may serve.
-func (e *Engine) lookAtOwner(c *Call, f *facts) {
+func (e core) lookAtOwner(c *Call, f *facts) {
 	myself := e.Cluster.Myself()
 	f.ours = f.owner == myself
 	f.replicaOfOwner = f.owner == myself.Primary
@@ -159,9 +156,6 @@ func (e *Engine) lookAtOwner(c *Call, f *facts) {
 }
 
 // SlotOf returns the slot of a key.
-func (e *Engine) SlotOf(key []byte) slot.Slot {
-	if e.wrongSlot != nil {
-		return e.wrongSlot(key)
-	}
+func (e core) SlotOf(key []byte) slot.Slot {
 	return slot.Of(key)
 }

@@ -1,65 +1,36 @@
 package engine
 
 import (
-	"bytes"
-	"fmt"
-
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
 // redirect replies to a request that this node does not serve.
-func (e *Engine) redirect(c *Call, to destination) Status {
+func (e core) redirect(c *Call, to destination) Status {
 	text := verdictErrors[to.verdict]
 	if to.verdict != moved && to.verdict != ask {
 		return e.rejectEarly(c, text)
 	}
-	if to.verdict == moved && e.Defects.Has(defect.AskForMoved) {
-		text = verdictErrors[ask]
-	}
-	if to.verdict == moved && e.Defects.Has(defect.MovedToMyself) {
-		to.peer = e.Cluster.Myself()
-	}
-	if to.verdict == moved && e.Defects.Has(defect.MovedBehindErr) {
-		text = "ERR " + text
-	}
-	if e.Defects.Has(defect.RedirectsUnsilenced) {
-		c.Reply = &c.Session.Reply
-	}
 	mark := len(c.Reply.Buf)
 	e.appendRedirect(c.Reply, text, to)
-	if c.Reply.Proto == newestProtocol && e.Defects.Has(defect.BulkRedirects) {
-		text = string(bytes.Trim(c.Reply.Buf[mark:], "-\r\n"))
-		c.Reply.Buf = fmt.Appendf(c.Reply.Buf[:mark], "!%d\r\n%s\r\n", len(text), text)
-	}
 	return e.countRejected(c, mark)
 }
 
 // rejectEarly replies with an error instead of running the request.
-func (e *Engine) rejectEarly(c *Call, text string) Status {
+func (e core) rejectEarly(c *Call, text string) Status {
 	mark := len(c.Reply.Buf)
 	c.Reply.Error(text)
 	return e.countRejected(c, mark)
 }
 
 // countRejected updates the statistics after such an error. An open transaction can no longer succeed.
-func (e *Engine) countRejected(c *Call, mark int) Status {
+func (e core) countRejected(c *Call, mark int) Status {
 	if s := c.Session; c.Cmd.Name == "exec" {
-		if !e.Defects.Has(defect.MovedExecStaysOpen) {
-			e.discard(s)
-		}
-	} else if s.queue != nil && !e.Defects.Has(defect.MovedKeepsMulti) &&
-		!(e.Defects.Has(defect.AskKeepsMulti) && bytes.HasPrefix(c.Reply.Buf[mark:], []byte("-ASK"))) {
+		e.discard(s)
+	} else if s.queue != nil {
 		s.queue.broken = true
 	}
 	e.stats.of(c.Cmd).rejected++
-	switch reply := c.Reply.Buf[mark:]; {
-	case e.Defects.Has(defect.RedirectionsUncounted):
-	case e.Defects.Has(defect.RedirectionsCountedApart):
-		e.stats.countError(bytes.Replace(reply, []byte(" "), []byte("_"), 1))
-	default:
-		e.stats.countError(reply)
-	}
+	e.stats.countError(c.Reply.Buf[mark:])
 	return Done
 }
 
@@ -94,23 +65,15 @@ func Redirections() []Failure {
 
 // appendRedirect writes MOVED or ASK with slot, endpoint and client port. It does not allocate, because a client with
 // an old slot table gets one for every request.
-func (e *Engine) appendRedirect(w *resp.Writer, word string, to destination) {
+func (e core) appendRedirect(w *resp.Writer, word string, to destination) {
 	b := append(w.Buf, '-')
 	b = append(b, word...)
 	b = appendNumber(b, uint16(to.slot))
 	b = append(b, ' ')
 	view := e.clientView()
-	if to.verdict == ask && e.Defects.Has(defect.AskNamesIP) {
-		view.endpoints = endpointIP
-	}
-	if view.endpoints == endpointUnknown && e.Defects.Has(defect.UnknownEndpointNamed) {
-		view.endpoints = endpointIP
-	}
 	b = append(b, view.endpoint(to.peer)...)
-	if to.verdict != moved || !e.Defects.Has(defect.MovedWithoutPort) {
-		b = append(b, ':')
-		b = appendNumber(b, e.port(to.peer))
-	}
+	b = append(b, ':')
+	b = appendNumber(b, e.port(to.peer))
 	w.Buf = append(b, '\r', '\n')
 }
 
