@@ -479,7 +479,7 @@ func (m *Machine) twinOfFailover(now clock.Instant, mode FailoverMode) error {
 	switch {
 	case m.defects.Has(defect.TakeoverAsks) && mode == FailoverTakeover:
 		mode = FailoverForce
-	case m.defects.Has(defect.ForceAsksNobody) && mode == FailoverForce:
+	case m.defects.Has(defect.ForceSkipsElection) && mode == FailoverForce:
 		mode = FailoverTakeover
 	}
 	switch mode {
@@ -613,7 +613,7 @@ func (m *Machine) twinOfForget(now clock.Instant, id string) error {
 		return nil
 	case p == m.self:
 		return ReplyError("I tried hard but I can't forget myself...")
-	case p == m.self.Primary && !m.defects.Has(defect.ForgetsAnybody):
+	case p == m.self.Primary && !m.defects.Has(defect.ForgetsOwnPrimary):
 		return ReplyError("Can't forget my master!")
 	}
 	if m.defects.Has(defect.OneForgotten) {
@@ -811,7 +811,7 @@ func (m *Machine) twinOfPublish(channel, payload []byte, shard bool) {
 		return
 	case shard && m.defects.Has(defect.ShardPublishStays):
 		return
-	case !shard && (m.defects.Has(defect.PublishStaysHere) || m.self.IsReplica() && m.defects.Has(defect.ReplicaPublishStays)):
+	case !shard && (m.defects.Has(defect.PublishNotBroadcast) || m.self.IsReplica() && m.defects.Has(defect.ReplicaPublishStays)):
 		return
 	}
 	t := bus.TypePublish
@@ -832,7 +832,7 @@ func (m *Machine) twinOfPublish(channel, payload []byte, shard bool) {
 		return
 	}
 	m.sendTo(primary, f)
-	if m.self.IsReplica() && m.defects.Has(defect.SiblingsUntold) {
+	if m.self.IsReplica() && m.defects.Has(defect.SPublishSkipsSiblings) {
 		return
 	}
 	for _, p := range primary.Replicas {
@@ -1781,7 +1781,7 @@ func (m *Machine) twinCheckSender(l *link, sender *Peer, f *bus.Frame) bool {
 	switch {
 	case !p.InHandshake() && p.ID == f.Sender:
 		return true
-	case !p.InHandshake() && m.defects.Has(defect.AnybodyAnswers):
+	case !p.InHandshake() && m.defects.Has(defect.AcceptsPongOfAnyNode):
 		return true
 	case !p.InHandshake():
 		m.clearAddress(p)
@@ -2062,7 +2062,7 @@ func (m *Machine) declareFailed(p *Peer) {
 
 func (m *Machine) twinDeclareFailed(p *Peer) {
 	m.setFailed(p)
-	if m.defects.Has(defect.FailNotTold) || m.self.IsReplica() && m.defects.Has(defect.ReplicasTellNoFailure) {
+	if m.defects.Has(defect.FailNotBroadcast) || m.self.IsReplica() && m.defects.Has(defect.ReplicasDoNotBroadcastFail) {
 		return
 	}
 	f := m.newFrame(bus.TypeFail)
@@ -2400,7 +2400,7 @@ func (m *Machine) twinLearnExtensions(sender *Peer, f *bus.Frame) {
 			m.crashWith(defect.ForgottenTwiceCrashes)
 		}
 		ttl := clock.Millis(min(e.TTLSeconds, maxForgottenSeconds)) * 1000
-		if !m.defects.Has(defect.ToldForgetsOnce) {
+		if !m.defects.Has(defect.ForgottenReturnsByGossip) {
 			m.blacklist.add(p.ID, m.now.Mono+ttl)
 		}
 		m.forget(p)
@@ -2439,7 +2439,7 @@ func (m *Machine) twinLearnGossip(sender *Peer, f *bus.Frame) {
 			continue
 		}
 		m.learnPong(p, g)
-		if m.defects.Has(defect.HearsayCountsAsPong) {
+		if m.defects.Has(defect.GossipCountsAsPong) {
 			m.setPingSent(p, 0, 0)
 		}
 		if p.down() {
@@ -2576,7 +2576,7 @@ func (m *Machine) learnReport(from, about *Peer, flags bus.Flags) {
 
 func (m *Machine) twinLearnReport(from, about *Peer, flags bus.Flags) {
 	if flags&downFlags == 0 {
-		if about.Failed() && m.defects.Has(defect.ForgivenByHearsay) {
+		if about.Failed() && m.defects.Has(defect.GossipClearsFail) {
 			m.clearFail(about)
 		}
 		if !m.defects.Has(defect.AccusationsStay) {
@@ -2870,7 +2870,7 @@ func (m *Machine) twinMayReplacePrimary(agreed bool) bool {
 		return false
 	}
 	forbidden := m.options.ReplicaNoFailover && !m.defects.Has(defect.NoFailoverIgnored) || m.defects.Has(defect.NoElection)
-	if !primary.Failed() && m.defects.Has(defect.HandoverNeedsFailure) || forbidden && m.defects.Has(defect.NoFailoverForAnybody) {
+	if !primary.Failed() && m.defects.Has(defect.HandoverNeedsFailure) || forbidden && m.defects.Has(defect.NoFailoverBlocksManual) {
 		return false
 	}
 	return agreed || primary.Failed() && !forbidden
@@ -3184,7 +3184,7 @@ func (m *Machine) receiveManualStart(l *link, sender *Peer) {
 }
 
 func (m *Machine) twinReceiveManualStart(l *link, sender *Peer) {
-	if sender.Primary != m.self && !m.defects.Has(defect.AnybodyPauses) || m.defects.Has(defect.MFStartIgnored) {
+	if sender.Primary != m.self && !m.defects.Has(defect.PausesForAnyNode) || m.defects.Has(defect.MFStartIgnored) {
 		return
 	}
 	m.resetManual()
@@ -3397,7 +3397,7 @@ func (m *Machine) twinRefuseVote(sender *Peer, f *bus.Frame) string {
 		return "voted about this primary not long ago"
 	case m.now.Mono-sender.votedAt < interval && m.defects.Has(defect.VoteTimeByReplica):
 		return "voted for it not long ago"
-	case m.defects.Has(defect.MostDataOrNobody) &&
+	case m.defects.Has(defect.VotesOnlyForMostData) &&
 		slices.ContainsFunc(primary.Replicas, func(p *Peer) bool { return p.Offset > f.Offset }):
 		return "another replica has more data"
 	}
@@ -3458,7 +3458,7 @@ func (m *Machine) twinReplicate(p *Peer) {
 	m.unbindAll(m.self)
 	m.setFlags(m.self, bus.FlagReplica, bus.FlagPrimary|bus.FlagMigrateTo)
 	m.attach(p, m.self)
-	m.changedShard = m.changedShard || m.self.ShardID != p.ShardID || m.defects.Has(defect.SiblingStartsAnew)
+	m.changedShard = m.changedShard || m.self.ShardID != p.ShardID || m.defects.Has(defect.SiblingDiscardsDataAge)
 	m.setShardID(m.self, p.ShardID)
 	m.election = election{scheduledAt: never}
 	if m.defects.Has(defect.PauseOutlivesHandover) {
@@ -3618,7 +3618,7 @@ func (m *Machine) twinScheduleElection() {
 	m.election = e
 	m.note(ElectionScheduled, nil, 0, fmt.Sprintf("%d milliseconds (rank #%d, primary rank #%d, offset %d)",
 		e.scheduledAt-m.now.Mono, e.rank, m.primariesFirst(), m.data.ReplicationOffset()))
-	if !m.defects.Has(defect.RivalsNotTold) {
+	if !m.defects.Has(defect.OffsetNotSentToSiblings) {
 		m.broadcastPong(toRivals)
 	}
 }
@@ -3761,7 +3761,7 @@ func (m *Machine) setExtensions(f *bus.Frame) {
 
 func (m *Machine) twinSetExtensions(f *bus.Frame) {
 	f.Ext.Present = true
-	if !m.defects.Has(defect.HostnameNotTold) {
+	if !m.defects.Has(defect.HostnameNotSent) {
 		f.Ext.Hostname, f.Ext.HasHostname = m.self.Hostname, m.self.Hostname != ""
 	}
 	if len(m.self.Hostname)%8 == 0 && m.defects.Has(defect.HostnamesUnfinished) {
@@ -4091,7 +4091,7 @@ func (m *Machine) wantsReplicas(p *Peer) bool {
 }
 
 func (m *Machine) twinWantsReplicas(p *Peer) bool {
-	return !p.IsReplica() && !m.promoted[p] && (!p.Failed() || m.defects.Has(defect.SparesToFailed)) && (p.Flags.Has(bus.FlagMigrateTo) || m.defects.Has(defect.SparesToAnybody))
+	return !p.IsReplica() && !m.promoted[p] && (!p.Failed() || m.defects.Has(defect.SparesToFailed)) && (p.Flags.Has(bus.FlagMigrateTo) || m.defects.Has(defect.SparesMigrateToAnyPrimary))
 }
 
 func (m *Machine) watchOrphan(p *Peer, working int) {

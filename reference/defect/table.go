@@ -7,7 +7,7 @@ const (
 	SecondHashTag
 	NoHashTag
 	LastBrace
-	ExpiryStaysHere
+	ExpiryNotReplicated
 	ReplicaShowsExpired
 	LongKeysCut
 	ReplicaCountsNothing
@@ -16,7 +16,7 @@ const (
 	RelativeExpiry
 	ExistsShowsExpired
 	HidesFromPrimary
-	AccessExpiresHere
+	LazyExpiryNotReplicated
 	RandomKeyShowsExpired
 	ScanShowsExpired
 	EvictedStay
@@ -24,7 +24,7 @@ const (
 	ReplicaEvicts
 	EvictsInHandover
 	FullSyncDropsExpiry
-	StoresStayHere
+	StoresNotReplicated
 	SpopReplicatedVerbatim
 	XAddReplicatedVerbatim
 	GetdelNotReplicated
@@ -110,11 +110,11 @@ const (
 	OrphansRedirect
 	ReplicasDownRefuse
 	WaitersMissDownCluster
-	FirstStoreTold
+	GetKeysReturnsFirstStore
 	GroupTakenForStreams
 	PasswordTakenForKeys
-	MigrateKeyUntold
-	LCSKeysUntold
+	GetKeysOmitsMigrateKey
+	GetKeysOmitsLCS
 	ManyKeysLoseFirst
 	KeylessEvalRefused
 	GetkeysCrashes
@@ -122,7 +122,7 @@ const (
 	UnbalancedXreadCrashes
 	GeoReadsAnywhere
 	ExecIsWrite
-	SortROKeyUntold
+	GetKeysOmitsSortRO
 
 	// multikey
 	NoCrossSlot
@@ -263,7 +263,7 @@ const (
 	OnlyListsSentOn
 	BlockedPopsNotReplicated
 	DiscardKeepsAsking
-	CopyTellsReplicas
+	MigrateCopyDeletesOnReplicas
 	AskKeepsMulti
 	FirstTargetStays
 	ExpiredIsThere
@@ -328,7 +328,7 @@ const (
 	InfoCountsFailed
 	EmptyPrimariesCount
 	ForgetsForget
-	ForgetsAnybody
+	ForgetsOwnPrimary
 	SoftResetIsHard
 	HardResetKeepsID
 	ResetKeepsEpochs
@@ -366,7 +366,7 @@ const (
 	OldFileOneShard
 	ShardsWithoutEmpty
 	OwnBusPortGuessed
-	ToldForgetsOnce
+	ForgottenReturnsByGossip
 	OldFileClaims
 	ImportsDropped
 	StrayTaken
@@ -432,7 +432,7 @@ const (
 	StrangersJoin
 	NoGossip
 	FailWithoutMajority
-	FailNotTold
+	FailNotBroadcast
 	FailIgnored
 	FailAboutMyself
 	ReplicasAccuse
@@ -454,7 +454,7 @@ const (
 	FailedAgainForgiven
 	OneForgotten
 	ClaimsEndAtImport
-	AnybodyPauses
+	PausesForAnyNode
 	GossipIntroduces
 	MovedStaysLost
 	NewAddressIgnored
@@ -471,23 +471,23 @@ const (
 	UnknownExtensionEnds
 	ReplicasConcludeNothing
 	FailOfReplicaIgnored
-	RivalsNotTold
+	OffsetNotSentToSiblings
 	ResetKeepsVote
 	AccusationsExpireEarly
 	VoteAgainEarly
 	LostStayAtReplicas
 	LostReturn
-	ForgivenByHearsay
+	GossipClearsFail
 	AccuserCountsOften
 	EqualClaimWins
-	AnybodyAnswers
+	AcceptsPongOfAnyNode
 	SavedFailureStays
 	UnknownTypeEndsLink
 	SplitMessagesEndLink
 	DemotedKeepSlots
 	UpdateSkipsReplicas
 	NoFailoverFlagStays
-	HearsayCountsAsPong
+	GossipCountsAsPong
 	StrangersFail
 	AsksWithOwnEpoch
 	EpochsOfPrimaries
@@ -495,7 +495,7 @@ const (
 	ForgottenTooLong
 	FirstClaimCorrected
 	ExchangedSlotsUnseen
-	ReplicasTellNoFailure
+	ReplicasDoNotBroadcastFail
 	FailedOwnersLoseSlots
 	WinnerLowersEpoch
 	ReplicaLoopCrashes
@@ -550,7 +550,7 @@ const (
 	ReconnectRestartsClock
 	PromotionKeepsHistory
 	EmptyPrimaryReplaced
-	NoFailoverForAnybody
+	NoFailoverBlocksManual
 	DataAgeStopsForce
 	RankIgnored
 	ReplacedStaysPrimary
@@ -559,12 +559,12 @@ const (
 	WinnerKeepsSilent
 	ScriptsNeedNoReplicas
 	AsksAgainAndAgain
-	SparesToAnybody
+	SparesMigrateToAnyPrimary
 	SparesToFailed
 	SparesToEmpty
 	NewPrimariesGetNone
 	ExecInHandover
-	ForceAsksNobody
+	ForceSkipsElection
 	ContinueKeepsID
 	WaitOutlivesRole
 	FailedStaySuspected
@@ -622,8 +622,8 @@ const (
 	FlushedComeBack
 	SaveForgetsWrites
 	RewriteIsNoSync
-	SiblingStartsAnew
-	MostDataOrNobody
+	SiblingDiscardsDataAge
+	VotesOnlyForMostData
 	ElectionEpochForgotten
 	LostElectionRepeated
 	FailoverEndsPause
@@ -650,7 +650,7 @@ const (
 	ReplacedKeepsSlots
 
 	// pubsub
-	PublishStaysHere
+	PublishNotBroadcast
 	PublishCountsAll
 	ShardPublishStays
 	ShardSubscribeAnywhere
@@ -666,7 +666,7 @@ const (
 	StrangersPublish
 	AllSubscribersGo
 	PublishesTwice
-	SiblingsUntold
+	SPublishSkipsSiblings
 	PatternsOnlyLocal
 	ShardSubscribersForgotten
 	ShardMessagesToAll
@@ -718,7 +718,7 @@ const (
 
 	// endpoints
 	AnnouncePortIgnored
-	HostnameNotTold
+	HostnameNotSent
 	EndpointIgnored
 	ShardsIgnoreEndpoint
 	OldPortFollowed
@@ -807,7 +807,7 @@ var table = [count]Info{
 	NoHashTag: {"hash-tag-ignored", "distribution", "ignores hash tags and hashes the whole key"},
 	LastBrace: {"hash-tag-to-last-brace", "distribution",
 		"ends a hash tag at the last } of the key, not at the first } after the {"},
-	ExpiryStaysHere: {"expiry-not-replicated", "distribution",
+	ExpiryNotReplicated: {"expiry-not-replicated", "distribution",
 		"does not replicate the deletion of expired keys"},
 	ReplicaShowsExpired: {"replica-shows-expired", "distribution",
 		"returns expired keys on a replica until the primary deletes them"},
@@ -823,7 +823,7 @@ var table = [count]Info{
 		"answers 1 to EXISTS for an expired key on a replica"},
 	HidesFromPrimary: {"hides-from-primary", "distribution",
 		"hides expired keys on a replica from the commands of its primary too"},
-	AccessExpiresHere: {"expiry-on-access-stays-here", "distribution",
+	LazyExpiryNotReplicated: {"expiry-on-access-stays-here", "distribution",
 		"does not replicate the deletion of keys that expire on access"},
 	RandomKeyShowsExpired: {"randomkey-shows-expired", "distribution", "returns expired keys from RANDOMKEY"},
 	ScanShowsExpired:      {"scan-shows-expired", "distribution", "lists expired keys in SCAN and KEYS"},
@@ -835,7 +835,7 @@ var table = [count]Info{
 		"evicts keys during a manual failover, which the replica that takes over keeps"},
 	FullSyncDropsExpiry: {"copies-live-on", "distribution",
 		"ignores the expiry of keys in the snapshot from its primary"},
-	StoresStayHere: {"stored-results-stay-here", "distribution",
+	StoresNotReplicated: {"stored-results-stay-here", "distribution",
 		"does not replicate the keys that commands such as SINTERSTORE store"},
 	SpopReplicatedVerbatim: {"spop-told-as-it-came", "distribution",
 		"replicates SPOP unchanged, so that replicas remove other members"},
@@ -1179,7 +1179,7 @@ var table = [count]Info{
 		"redirects blocked clients after their slot has moved only if they wait for a list"},
 	BlockedPopsNotReplicated: {"waiters-take-here-alone", "migration", "does not replicate what blocked clients pop"},
 	DiscardKeepsAsking:       {"discard-keeps-asking", "migration", "keeps the ASKING flag after DISCARD"},
-	CopyTellsReplicas: {"copy-deletes-at-replicas", "migration",
+	MigrateCopyDeletesOnReplicas: {"copy-deletes-at-replicas", "migration",
 		"deletes the keys of MIGRATE COPY on its replicas"},
 	AskKeepsMulti: {"ask-keeps-transaction", "migration",
 		"runs a transaction after answering ASK to one of its commands"},
@@ -1268,7 +1268,7 @@ var table = [count]Info{
 		"counts primaries without slots in cluster_size, and so in the majority"},
 	ForgetsForget: {"forget-not-remembered", "setup",
 		"lets gossip add a node again immediately after CLUSTER FORGET"},
-	ForgetsAnybody: {"forget-takes-primary", "setup",
+	ForgetsOwnPrimary: {"forget-takes-primary", "setup",
 		"accepts CLUSTER FORGET for its own primary on a replica"},
 	SoftResetIsHard: {"reset-soft-is-hard", "setup",
 		"takes a new node ID and epoch 0 at CLUSTER RESET SOFT too"},
@@ -1330,7 +1330,7 @@ var table = [count]Info{
 	ShardsWithoutEmpty: {"shards-without-empty", "setup", "omits primaries without slots from CLUSTER SHARDS"},
 	OwnBusPortGuessed: {"own-bus-port-guessed", "setup",
 		"ignores cluster-port and announces its port plus 10000 as its bus port"},
-	ToldForgetsOnce: {"told-to-forget-forgets-once", "setup",
+	ForgottenReturnsByGossip: {"told-to-forget-forgets-once", "setup",
 		"lets gossip add a node again that another node told it to forget"},
 	OldFileClaims: {"restart-claims-anew", "setup",
 		"takes a new config epoch at startup, and so takes back slots that were taken over"},
@@ -1408,7 +1408,7 @@ var table = [count]Info{
 	NoGossip:      {"no-gossip", "bus", "sends no gossip in its pings and pongs"},
 	FailWithoutMajority: {"fail-without-majority", "bus",
 		"marks a node as failed as soon as it suspects the node itself"},
-	FailNotTold:            {"fail-not-told", "bus", "does not broadcast FAIL when a majority agrees"},
+	FailNotBroadcast:       {"fail-not-told", "bus", "does not broadcast FAIL when a majority agrees"},
 	FailIgnored:            {"fail-ignored", "bus", "ignores FAIL messages"},
 	FailAboutMyself:        {"fail-about-myself", "bus", "accepts a FAIL message about itself"},
 	ReplicasAccuse:         {"replicas-accuse", "bus", "counts failure reports of replicas"},
@@ -1435,7 +1435,7 @@ var table = [count]Info{
 		"lets gossip add a forgotten node again after another CLUSTER FORGET"},
 	ClaimsEndAtImport: {"claims-end-at-open-slot", "bus",
 		"ignores the rest of a claim after an importing slot"},
-	AnybodyPauses: {"anybody-pauses", "bus",
+	PausesForAnyNode: {"anybody-pauses", "bus",
 		"pauses writes for an MFSTART from any node, not only from its replicas"},
 	GossipIntroduces: {"gossip-introduces", "bus", "sends MEET to unknown addresses from gossip"},
 	MovedStaysLost: {"moved-stays-lost", "bus",
@@ -1462,7 +1462,7 @@ var table = [count]Info{
 	ReplicasConcludeNothing: {"replicas-conclude-nothing", "bus",
 		"marks nodes as failed on a replica only at a FAIL message, not by counting failure reports"},
 	FailOfReplicaIgnored: {"fail-of-replica-ignored", "bus", "ignores FAIL messages from replicas"},
-	RivalsNotTold: {"rivals-not-told", "bus",
+	OffsetNotSentToSiblings: {"rivals-not-told", "bus",
 		"does not send its offset to the other replicas before an election"},
 	ResetKeepsVote: {"hard-reset-keeps-vote", "bus", "keeps lastVoteEpoch at CLUSTER RESET HARD"},
 	AccusationsExpireEarly: {"accusations-expire-early", "bus",
@@ -1473,12 +1473,12 @@ var table = [count]Info{
 		"does not replicate the deletion of keys in slots that another node has claimed"},
 	LostReturn: {"lost-keys-return", "bus",
 		"does not write the deletion of keys in slots that another node has claimed to its append-only file"},
-	ForgivenByHearsay: {"forgiven-by-hearsay", "bus",
+	GossipClearsFail: {"forgiven-by-hearsay", "bus",
 		"clears FAIL as soon as another node reports that the node is up"},
 	AccuserCountsOften: {"accuser-counts-often", "bus", "counts repeated failure reports of the same node"},
 	EqualClaimWins: {"equal-claim-accepted", "bus",
 		"accepts claims to slots with the same config epoch as their owner"},
-	AnybodyAnswers: {"anybody-answers", "bus",
+	AcceptsPongOfAnyNode: {"anybody-answers", "bus",
 		"accepts a reply from another node at the address of a node as a reply of that node"},
 	SavedFailureStays: {"saved-failure-stays", "bus",
 		"never clears FAIL from a primary if it had the flag in nodes.conf at startup"},
@@ -1492,7 +1492,7 @@ var table = [count]Info{
 		"ignores an UPDATE about a node that was a replica"},
 	NoFailoverFlagStays: {"no-failover-flag-stays", "bus",
 		"still shows the nofailover flag of another node after that has cleared it"},
-	HearsayCountsAsPong: {"hearsay-counts-as-pong", "bus",
+	GossipCountsAsPong: {"hearsay-counts-as-pong", "bus",
 		"does not suspect a silent node that others can reach"},
 	StrangersFail: {"strangers-fail", "bus", "accepts FAIL messages from unknown nodes"},
 	AsksWithOwnEpoch: {"asks-with-own-epoch", "bus",
@@ -1577,7 +1577,7 @@ var table = [count]Info{
 		"keeps the replication ID of its old primary after a failover"},
 	EmptyPrimaryReplaced: {"takes-over-nothing", "failure",
 		"starts an election when a primary without slots fails"},
-	NoFailoverForAnybody: {"no-failover-stops-handover", "failure",
+	NoFailoverBlocksManual: {"no-failover-stops-handover", "failure",
 		"refuses CLUSTER FAILOVER too if cluster-replica-no-failover is yes"},
 	DataAgeStopsForce: {"old-data-stop-force", "failure",
 		"ignores CLUSTER FAILOVER FORCE if its data is too old for an election"},
@@ -1591,16 +1591,16 @@ var table = [count]Info{
 		"pings its replicas ten times less often than repl-ping-replica-period says, so that they drop an idle link"},
 	WinnerKeepsSilent: {"winner-keeps-silent", "failure",
 		"does not broadcast that it has taken over: others learn it from its next ping"},
-	ScriptsNeedNoReplicas: {"scripts-need-no-replicas", "failure", "ignores min-replicas-to-write for scripts"},
-	AsksAgainAndAgain:     {"asks-again-and-again", "failure", "reconnects to its primary again and again"},
-	SparesToAnybody:       {"spares-go-to-anybody", "failure", "migrates a replica to a primary that never had any"},
-	SparesToFailed:        {"spares-go-to-failed", "failure", "migrates a replica to a failed primary"},
-	SparesToEmpty:         {"spares-go-to-empty", "failure", "migrates a replica to a primary without slots"},
+	ScriptsNeedNoReplicas:     {"scripts-need-no-replicas", "failure", "ignores min-replicas-to-write for scripts"},
+	AsksAgainAndAgain:         {"asks-again-and-again", "failure", "reconnects to its primary again and again"},
+	SparesMigrateToAnyPrimary: {"spares-go-to-anybody", "failure", "migrates a replica to a primary that never had any"},
+	SparesToFailed:            {"spares-go-to-failed", "failure", "migrates a replica to a failed primary"},
+	SparesToEmpty:             {"spares-go-to-empty", "failure", "migrates a replica to a primary without slots"},
 	NewPrimariesGetNone: {"new-primaries-get-none", "failure",
 		"never migrates a replica to a primary that was added later"},
 	ExecInHandover: {"transactions-write-while-handing-over", "failure",
 		"lets transactions write during a manual failover"},
-	ForceAsksNobody: {"force-asks-nobody", "failure", "takes over at CLUSTER FAILOVER FORCE without votes"},
+	ForceSkipsElection: {"force-asks-nobody", "failure", "takes over at CLUSTER FAILOVER FORCE without votes"},
 	ContinueKeepsID: {"continue-keeps-old-id", "failure",
 		"keeps the old replication ID after a partial resync with a new primary"},
 	WaitOutlivesRole: {"wait-outlives-role", "failure",
@@ -1707,10 +1707,10 @@ var table = [count]Info{
 		"does not count the writes made during a save as changes since"},
 	RewriteIsNoSync: {"rewrite-is-no-sync", "failure",
 		"lets WAITAOF wait although the append-only file was synced for a rewrite"},
-	SiblingStartsAnew: {"sibling-starts-anew", "failure",
+	SiblingDiscardsDataAge: {"sibling-starts-anew", "failure",
 		"considers its data useless once it follows the successor of its primary, and does not take over if " +
 			"that fails too"},
-	MostDataOrNobody: {"most-data-or-nobody", "failure",
+	VotesOnlyForMostData: {"most-data-or-nobody", "failure",
 		"refuses to vote for a replica if another one has reported more data, even if that one has failed"},
 	MinorityServes: {"minority-serves", "partition",
 		"stays up although it cannot reach a majority of the primaries"},
@@ -1720,8 +1720,8 @@ var table = [count]Info{
 		"serves reads on a replica while the cluster is down"},
 	ReplacedKeepsSlots: {"replaced-keeps-slots", "partition",
 		"leaves the slots with a replaced primary if that reports the failover before the new primary does"},
-	PublishStaysHere: {"publish-stays-here", "pubsub", "delivers PUBLISH only to its own subscribers"},
-	PublishCountsAll: {"publish-counts-nodes", "pubsub", "counts cluster nodes in the reply to PUBLISH"},
+	PublishNotBroadcast: {"publish-stays-here", "pubsub", "delivers PUBLISH only to its own subscribers"},
+	PublishCountsAll:    {"publish-counts-nodes", "pubsub", "counts cluster nodes in the reply to PUBLISH"},
 	ShardPublishStays: {"spublish-stays-here", "pubsub",
 		"does not send SPUBLISH messages to the other nodes of its shard"},
 	ShardSubscribeAnywhere: {"ssubscribe-anywhere", "pubsub",
@@ -1747,7 +1747,7 @@ var table = [count]Info{
 	AllSubscribersGo: {"all-subscribers-go", "pubsub",
 		"sends SUNSUBSCRIBE for all shard channels when one slot moves"},
 	PublishesTwice: {"publishes-twice", "pubsub", "sends each message twice to the other nodes"},
-	SiblingsUntold: {"spublish-skips-siblings", "pubsub",
+	SPublishSkipsSiblings: {"spublish-skips-siblings", "pubsub",
 		"sends SPUBLISH messages from a replica only to its primary, not to the other replicas"},
 	PatternsOnlyLocal: {"patterns-hear-here", "pubsub",
 		"delivers messages from other nodes to subscribers of channels, but not of patterns"},
@@ -1828,7 +1828,7 @@ var table = [count]Info{
 	MultiEndsCaching: {"multi-ends-caching", "pubsub",
 		"applies CLIENT CACHING YES to MULTI, and not to the transaction"},
 	AnnouncePortIgnored: {"announced-port-ignored", "endpoints", "ignores cluster-announce-port"},
-	HostnameNotTold:     {"hostname-not-told", "endpoints", "does not send its hostname to other nodes"},
+	HostnameNotSent:     {"hostname-not-told", "endpoints", "does not send its hostname to other nodes"},
 	EndpointIgnored: {"preferred-endpoint-ignored", "endpoints",
 		"ignores cluster-preferred-endpoint-type in redirections and CLUSTER SLOTS"},
 	ShardsIgnoreEndpoint: {"shards-ignore-endpoint", "endpoints",
@@ -1947,7 +1947,7 @@ var table = [count]Info{
 		"crashes when a script of a client with TLS calls CLUSTER SLOTS"},
 	ExchangedSlotsUnseen: {"exchanged-slots-unseen", "bus",
 		"ignores the claims of a node that has exchanged slots for as many others"},
-	ReplicasTellNoFailure: {"replicas-tell-no-failure", "bus",
+	ReplicasDoNotBroadcastFail: {"replicas-tell-no-failure", "bus",
 		"does not tell the others, as a replica, that it has learned of a failure from the majority"},
 	FailedOwnersLoseSlots: {"failed-owners-lose-slots", "bus",
 		"accepts every claim of the slots of a failed node, whatever its config epoch"},
@@ -2071,15 +2071,15 @@ var table = [count]Info{
 		"crashes when RANDOMKEY in a transaction finds a key in another slot than that of the transaction"},
 	WaitersMissDownCluster: {"waiters-miss-down-cluster", "redirection",
 		"does not tell clients that wait for a key that the cluster is down"},
-	FirstStoreTold: {"getkeys-first-store", "redirection",
+	GetKeysReturnsFirstStore: {"getkeys-first-store", "redirection",
 		"returns the key of the first STORE, not of the last, from COMMAND GETKEYS for SORT"},
 	GroupTakenForStreams: {"getkeys-group-for-streams", "redirection",
 		"takes a group or consumer called STREAMS for the option in COMMAND GETKEYS for XREADGROUP"},
 	PasswordTakenForKeys: {"getkeys-password-for-keys", "redirection",
 		"takes the password KEYS for the option in COMMAND GETKEYS for MIGRATE"},
-	MigrateKeyUntold: {"migrate-key-untold", "redirection",
+	GetKeysOmitsMigrateKey: {"migrate-key-untold", "redirection",
 		"returns no key from COMMAND GETKEYS for MIGRATE of a single key"},
-	LCSKeysUntold: {"lcs-keys-untold", "redirection", "returns no keys from COMMAND GETKEYS for LCS"},
+	GetKeysOmitsLCS: {"lcs-keys-untold", "redirection", "returns no keys from COMMAND GETKEYS for LCS"},
 	ManyKeysLoseFirst: {"getkeys-loses-destination", "redirection",
 		"returns a wrong destination from COMMAND GETKEYS for ZUNIONSTORE and the like with more than 256 keys"},
 	KeylessEvalRefused: {"getkeys-refuses-keyless-eval", "redirection",
@@ -2092,7 +2092,7 @@ var table = [count]Info{
 	GeoReadsAnywhere: {"geo-reads-anywhere", "redirection", "serves GEOPOS, GEOHASH and GEODIST for any slot"},
 	ExecIsWrite: {"exec-taken-for-write", "redirection",
 		"redirects EXEC on a replica after READONLY even if the transaction only reads"},
-	SortROKeyUntold: {"sort-ro-key-untold", "redirection", "returns no key from COMMAND GETKEYS for SORT_RO"},
+	GetKeysOmitsSortRO: {"sort-ro-key-untold", "redirection", "returns no key from COMMAND GETKEYS for SORT_RO"},
 	PatternsGetShardMessages: {"patterns-get-shard-messages", "pubsub",
 		"sends messages of shard channels to clients that subscribe to a pattern"},
 	UnlinkedSpublishCrashes: {"unlinked-spublish-crashes", "pubsub",

@@ -69,16 +69,16 @@ func (e *Engine) distortGetKeys(cmd *Command, request, found [][]byte) [][]byte 
 		return request[1+slices.IndexFunc(request, func(arg []byte) bool { return Is(arg, word) }):]
 	}
 	switch has := e.Defects.Has; {
-	case cmd.Name == "sort" && len(found) == 2 && has(defect.FirstStoreTold):
+	case cmd.Name == "sort" && len(found) == 2 && has(defect.GetKeysReturnsFirstStore):
 		found[1] = after("STORE")[0]
 	case cmd.Name == "xreadgroup" && has(defect.GroupTakenForStreams):
 		rest := after("STREAMS")
 		return rest[:len(rest)/2]
 	case cmd.Name == "migrate" && len(request[3]) == 0 && has(defect.PasswordTakenForKeys):
 		return after("KEYS")
-	case cmd.Name == "migrate" && len(request[3]) > 0 && has(defect.MigrateKeyUntold),
-		cmd.Name == "sort_ro" && has(defect.SortROKeyUntold),
-		cmd.Name == "lcs" && has(defect.LCSKeysUntold):
+	case cmd.Name == "migrate" && len(request[3]) > 0 && has(defect.GetKeysOmitsMigrateKey),
+		cmd.Name == "sort_ro" && has(defect.GetKeysOmitsSortRO),
+		cmd.Name == "lcs" && has(defect.GetKeysOmitsLCS):
 		return nil
 	case cmd.Keys.First > 0 && cmd.Keys.Counted != nil && len(found) > 256 && has(defect.ManyKeysLoseFirst):
 		found[0] = request[0]

@@ -206,7 +206,7 @@ func (e *Engine) twinOfMigrated(job *migration.Job) {
 	if !e.replica && (!job.Copy || e.Defects.Has(defect.MigrateCopyDeletes)) && !e.Defects.Has(defect.MigrateKeepsSource) {
 		e.deleteMoved(gone)
 	}
-	if job.Copy && e.Defects.Has(defect.CopyTellsReplicas) {
+	if job.Copy && e.Defects.Has(defect.MigrateCopyDeletesOnReplicas) {
 		e.Propagate(append([][]byte{WordDel}, gone...)...)
 	}
 	if !job.Copy && len(gone) < len(job.Keys) && e.Defects.Has(defect.RefusedLeaveReplicas) {
@@ -412,7 +412,7 @@ func (e *Engine) conclude(c *Call) {
 func (e *Engine) twinConclude(c *Call) {
 	if c.Changes > 0 {
 		e.stats.changes += c.Changes
-		if !c.Rewritten && c.Cmd.Flags.Has(Write) && !(e.Defects.Has(defect.StoresStayHere) && strings.HasSuffix(c.Cmd.Name, "store")) {
+		if !c.Rewritten && c.Cmd.Flags.Has(Write) && !(e.Defects.Has(defect.StoresNotReplicated) && strings.HasSuffix(c.Cmd.Name, "store")) {
 			e.propagate(c.Args...)
 		}
 	}
@@ -725,7 +725,7 @@ func (e *Engine) expire(at slot.Slot, key []byte) {
 
 func (e *Engine) twinExpire(at slot.Slot, key []byte) {
 	e.stats.expired++
-	if !e.Defects.Has(defect.ExpiryStaysHere) {
+	if !e.Defects.Has(defect.ExpiryNotReplicated) {
 		e.propagate(WordDel, key)
 	}
 	e.DB.Delete(at, key)
@@ -917,7 +917,7 @@ func (e *Engine) twinLookup(at slot.Slot, key []byte, v *keyspace.Value, fromPri
 	}
 	if !e.replica && !e.importing && (!e.pauses.stopWrites() || e.Defects.Has(defect.ExpiresInHandover)) {
 		muted := e.outgoing.muted
-		e.outgoing.muted = muted || e.Defects.Has(defect.AccessExpiresHere)
+		e.outgoing.muted = muted || e.Defects.Has(defect.LazyExpiryNotReplicated)
 		e.expire(at, key)
 		e.outgoing.muted = muted
 	}
