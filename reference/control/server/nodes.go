@@ -63,7 +63,8 @@ func (n *nodes) client(at endpoint) *redis.Client {
 	defer n.mu.Unlock()
 	if n.clients[at] == nil {
 		n.clients[at] = redis.NewClient(&redis.Options{
-			Addr: at.address, DB: at.database, Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
+			Addr: at.address, DB: at.database,
+			Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
 			Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1, // operations decide what is retried
 			DialTimeout: lookTimeout, ReadTimeout: time.Hour, ContextTimeoutEnabled: true, // each context has a timeout
 			PoolSize: 32, MaxIdleConns: 4, ReadBufferSize: buffer, WriteBufferSize: buffer,

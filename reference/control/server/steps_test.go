@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
@@ -42,12 +43,14 @@ func everyStep(t *testing.T, rate int) {
 	try := func(t *testing.T, step int, fault func(*trial)) (steps int) {
 		x := newTrial(t)
 		x.rate = rate
-		x.after = func(*work.Step) {
+		x.after = func(done *work.Step) {
+			x.work()
+			done.Now = time.Now() // the application does not hold up a controller, but the fault does
 			if x.steps == step {
 				x.trail = append(x.trail, "--- the fault")
 				fault(x)
+				x.work()
 			}
-			x.work()
 		}
 		x.run()
 		x.checkCompleted()
@@ -195,8 +198,12 @@ func TestTargetRestartsEmpty(t *testing.T) {
 func TestLargeKey(t *testing.T) {
 	t.Parallel()
 	x := newTrial(t)
-	x.servers[source].Must("CONFIG SET cluster-node-timeout 4000")
-	x.servers[source].Must("SETRANGE {b}large 110000000 x")
+	x.servers[source].Must("SETRANGE {b}large 2000000 x")
+	x.after = func(step *work.Step) { // a real node timeout of 40 ms would cause failovers
+		if len(step.Replies) == 1 && slices.Contains(step.Replies[0].List, "cluster-node-timeout") {
+			step.Replies[0].List[1] = "40"
+		}
+	}
 	if risks := x.risks(x.look()); !strings.HasPrefix(risks, `large-key: the key "{b}large"`) {
 		t.Errorf("the risks are %q", risks)
 	}
@@ -205,7 +212,6 @@ func TestLargeKey(t *testing.T) {
 		t.Fatalf("the operation is %s after slots %s: %s", op.State, op.Done, op.LastError)
 	}
 	x.checkValues()
-	x.servers[source].Must("CONFIG SET cluster-node-timeout 15000")
 	x.record(journal.Entry{Operation: x.id, Ask: &journal.Ask{Force: true}})
 	x.ask(journal.Running)
 	x.checkCompleted()
@@ -232,9 +238,9 @@ func TestVersionsThatCannotReadEachOther(t *testing.T) {
 
 // risks returns the risks of the move as lines.
 func (x *trial) risks(seen *topology.Cluster) (text string) {
-	found, err := (&Controller{nodes: x.nodes}).examine(x.t.Context(), seen, x.move())
-	if err != nil {
-		x.t.Fatal(err)
+	var found work.Findings
+	if x.follow(work.Examine(x.move(), seen, &found)); found.Err != nil {
+		x.t.Fatal(found.Err)
 	}
 	for _, risk := range found.Risks {
 		text += risk.Kind + ": " + risk.Detail + "\n"

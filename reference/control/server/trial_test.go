@@ -4,6 +4,7 @@ package server
 
 import (
 	"fmt"
+	"net"
 	"strconv"
 	"strings"
 	"testing"
@@ -107,7 +108,8 @@ func (x *trial) until(what string, so func() bool) {
 func (x *trial) untilAll(command, text string) {
 	x.t.Helper()
 	for _, s := range x.servers {
-		x.until(s.Addr()+" says "+text, func() bool { return s == x.dead || strings.Contains(s.Must("%s", command), text) })
+		x.until(s.Addr()+" says "+text,
+			func() bool { return s == x.dead || strings.Contains(s.Must("%s", command), text) })
 	}
 }
 
@@ -127,6 +129,7 @@ func (x *trial) kill(primary int) {
 	x.untilReplicated(primary)
 	x.dead = x.servers[primary]
 	x.dead.Kill()
+	x.occupy(x.dead.BusPort)
 	timeout := func(milliseconds int) {
 		for _, s := range x.servers {
 			if s != x.dead {
@@ -137,6 +140,16 @@ func (x *trial) kill(primary int) {
 	timeout(1500)
 	x.untilPromoted(primary)
 	timeout(15000)
+}
+
+// occupy keeps the server of another trial from the port of a dead one. Nodes never count a peer as failed at whose
+// address another one answers.
+func (x *trial) occupy(port int) {
+	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	x.t.Cleanup(func() { listener.Close() }) // it accepts nobody, like a host that hangs
 }
 
 func (x *trial) failOver(primary int) {
@@ -208,8 +221,8 @@ func (x *trial) follow(course work.Course) {
 			x.trail = append(x.trail, "record "+x.record(*step.Record).LastError)
 		case step.Commands != nil:
 			step.Replies, step.Err = x.nodes.do(x.t.Context(), step)
-			x.trail = append(x.trail, fmt.Sprintf("%.4s %.24v: %.60v %v", step.Node,
-				step.Commands[len(step.Commands)/2], step.Replies, step.Err))
+			x.trail = append(x.trail, fmt.Sprintf("%.4s %.80s: %.100q %v", step.Node,
+				fmt.Sprint(step.Commands[len(step.Commands)/2]), fmt.Sprint(step.Replies), step.Err))
 		case step.Alone != nil:
 			x.follow(step.Alone)
 		case step.Lanes != nil:

@@ -58,7 +58,7 @@ func (w *worker) meet(node *topology.Member, meet []string) error {
 	return err
 }
 
-// inHandshake reports whether a node has begun a handshake with an address. It completes that even after CLUSTER FORGET.
+// inHandshake reports whether a node is in a handshake with an address, which CLUSTER FORGET does not end.
 func (w *worker) inHandshake(node *topology.Member, address string) (bool, error) {
 	replies, err := w.sendCommands(node, []string{"CLUSTER", "NODES"})
 	if err != nil {

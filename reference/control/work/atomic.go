@@ -76,7 +76,7 @@ func (w *worker) atomicSupport(from, to *topology.Member) (*atomicCommands, erro
 }
 
 // moveAtomically has the nodes migrate slots by themselves. What they refuse or fail to migrate stays in the lane, and
-// moves key by key: MIGRATE logs in as the controller, so it also works where the nodes have no password for each other.
+// moves key by key: MIGRATE logs in as the controller, so it also works where nodes have no password for each other.
 func (w *worker) moveAtomically(l *lane) error {
 	if l.byKey || w.halted() || !l.claimed.Empty() {
 		return nil

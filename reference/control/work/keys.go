@@ -100,7 +100,8 @@ func (w *worker) moveSomeKeys(l *lane, database int, slots topology.Slots) (used
 // migration is a MIGRATE. Without the option REPLACE, one that arrives late cannot overwrite anything.
 func migration(to *topology.Member, t transfer, timeout time.Duration, options ...string) []string {
 	host, port := splitAddress(to.Address)
-	command := []string{"MIGRATE", host, port, "", strconv.Itoa(t.database), strconv.FormatInt(timeout.Milliseconds(), 10)}
+	milliseconds := strconv.FormatInt(timeout.Milliseconds(), 10)
+	command := []string{"MIGRATE", host, port, "", strconv.Itoa(t.database), milliseconds}
 	return slices.Concat(command, options, []string{"KEYS"}, t.keys)
 }
 

@@ -61,6 +61,9 @@ func size(bytes int64) string {
 	return fmt.Sprintf("%.1f MB", float64(bytes)/(1<<20))
 }
 
+// timeFor is how long keys of this size are expected to move, in whole seconds.
+func timeFor(bytes int64) time.Duration { return time.Duration(bytes/bytesPerSecond) * time.Second }
+
 // room is how many bytes a migration may add to a node with a maxmemory.
 func room(stats topology.Stats) int64 { return stats.MaxMemory*fillPercent/100 - stats.Memory }
 
@@ -122,7 +125,7 @@ func (w *worker) admit(l *lane, batch []transfer) (admitted []transfer, timeout 
 		return nil, 0, err
 	}
 	limited := l.maxMemory > 0 && !w.op.Force
-	if !limited && l.from.Stats.Memory < min(l.largest, int64(migrateTimeout/time.Second)*bytesPerSecond) {
+	if !limited && l.from.Stats.Memory < l.largest && timeFor(l.from.Stats.Memory) < migrateTimeout {
 		return batch, migrateTimeout, nil
 	}
 	sizes, _, err := w.weigh(l.from, batch)
@@ -148,7 +151,7 @@ func (w *worker) admit(l *lane, batch []transfer) (admitted []transfer, timeout 
 			admitted = append(admitted, fitting)
 		}
 	}
-	return admitted, migrateTimeout + time.Duration(total/bytesPerSecond)*time.Second, nil
+	return admitted, migrateTimeout + timeFor(total), nil
 }
 
 // weigh returns the size of each key of transfers in one database. If the node does not tell, it says why, and all keys

@@ -111,7 +111,11 @@ func (w *worker) moveKey(l *lane, of transfer, key string) (outcome, error) {
 	of.keys = []string{key}
 	timeout := migrateTimeout
 	if strings.Contains(w.op.LastError, notThere) {
-		timeout = singleKeyTimeout
+		sizes, _, err := w.weigh(l.from, []transfer{of})
+		if err != nil {
+			return stayed, err
+		}
+		timeout = singleKeyTimeout + timeFor(sizes[0][0])
 	}
 	for result, options := moved, []string(nil); ; result, options = replaced, []string{"REPLACE"} {
 		step := &Step{Database: of.database, Timeout: commandTimeout + timeout,
