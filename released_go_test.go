@@ -28,7 +28,14 @@ func TestReleasedGoAPI(t *testing.T) {
 	for _, entry := range slices.Concat(api.entries, api.leaked) {
 		now[api.resolve(entry)] = true
 	}
-	for _, entry := range released(t, "go", api.entries) {
+	list := released(t, "go", api.entries)
+	for _, entry := range api.entries {
+		if path, isPackage := strings.CutSuffix(entry, " package"); isPackage && !slices.Contains(list, entry) &&
+			!strings.Contains(readFile(t, "docs/go-api.md"), "`"+path+"`") {
+			t.Errorf("%s is new: put it below internal/, or name it in docs/go-api.md if users are to import it", path)
+		}
+	}
+	for _, entry := range list {
 		if !now[api.resolve(entry)] {
 			t.Errorf("was released, and is gone or has changed: %s", entry)
 		}
