@@ -6,13 +6,13 @@ TARGETS ?=
 OUT     ?= reports/out
 
 # With GOTOOLCHAIN=local, an older Go cannot download the version in go.mod: report that instead of failing later.
-ifneq ($(filter conformance bench bin dist image test test-all,$(or $(MAKECMDGOALS),help)),)
+ifneq ($(filter core conformance bench bin dist image test test-all,$(or $(MAKECMDGOALS),help)),)
 ifeq ($(shell $(GO) version 2>/dev/null),)
 $(error there is no go on your PATH, or it is too old: install Go 1.26 or newer from https://go.dev/dl)
 endif
 endif
 
-.PHONY: help conformance publish-conformance publish-versions defects bench publish-bench bench-smoke benchcmp speed test test-all pages dist race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
+.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench bench-smoke benchcmp speed test test-all pages dist race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
 CONCURRENT = . $(NODES) ./steps/... ./compose/... ./bench/... ./reports/...
@@ -26,7 +26,10 @@ SLOW = ./steps/cli ./steps ./conformance ./docs
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sort | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
 
-conformance: ## run the scenarios on the reference and the servers on this machine; writes reports/out/index.html
+core: ## run the cluster protocol on the reference and real Redis, side by side; writes reports/out/index.html
+	$(GO) run . run --suite core --out $(OUT) $(or $(TARGETS),$(if $(shell command -v redis-server),--target reference --target redis-server))
+
+conformance: ## run all scenarios on the reference and the servers on this machine; writes reports/out/index.html
 	$(GO) run . run --out $(OUT) $(TARGETS)
 
 publish-conformance: ## update reports/published/conformance; needs an idle machine (docs/report.md)

@@ -12,6 +12,9 @@ inputs:
   baseline:
     description: report.json of an earlier run; only what fails newly counts
     default: ""
+  suite:
+    description: Only this part of the suite (core, commands, control); empty or all for everything
+    default: ""
   level:
     description: Only scenarios of this level (must, should, may); empty for all
     default: ""
@@ -114,6 +117,7 @@ runs:
         TARGETS: ${{ inputs.target }}
         DECLARATION: ${{ inputs.declaration }}
         BASELINE: ${{ inputs.baseline }}
+        SUITE: ${{ inputs.suite }}
         LEVEL: ${{ inputs.level }}
         ARGS: ${{ inputs.args }}
         REPORT: ${{ inputs.report }}
@@ -124,6 +128,7 @@ runs:
         done <<< "$TARGETS"
         if [ -n "$DECLARATION" ]; then flags+=(--declaration "$DECLARATION"); fi
         if [ -n "$BASELINE" ]; then flags+=(--baseline "$BASELINE"); fi
+        if [ -n "$SUITE" ]; then flags+=(--suite "$SUITE"); fi
         if [ -n "$LEVEL" ]; then flags+=(--level "$LEVEL"); fi
         read -r -d '' -a more <<< "$ARGS" || true # which is how it says that the text has ended
         code=0

@@ -79,6 +79,9 @@ func commandsAndFlags(*testing.T) (all []string) {
 		all = append(all, path)
 		add := func(f *pflag.Flag) {
 			all = append(all, path+" --"+f.Name+" "+f.Value.Type())
+			if f.Name == "rung" || f.Name == "up-to" { // they take names too
+				all = append(all, path+" --"+f.Name+" int")
+			}
 			if f.Shorthand != "" {
 				all = append(all, path+" -"+f.Shorthand+" "+f.Value.Type())
 			}
@@ -86,9 +89,6 @@ func commandsAndFlags(*testing.T) (all []string) {
 		cmd.Flags().VisitAll(add)
 		cmd.PersistentFlags().VisitAll(add)
 		cmd.InheritedFlags().VisitAll(add)
-		if alias := cmd.Flags().Lookup("phase"); alias != nil { // VisitAll leaves aliases out
-			all = append(all, path+" --phase "+alias.Value.Type())
-		}
 		for _, below := range cmd.Commands() {
 			visit(below)
 		}

@@ -29,6 +29,8 @@ type Options struct {
 	IDs    []string
 	Tags   string
 	Levels []reports.Level
+	// Suite is "core" for the cluster protocol, "commands", "control", or "all", as the flag --suite.
+	Suite string
 	// Declaration is a file with known deviations and missing features; "" means none. Its selection of scenarios
 	// applies unless there is one here.
 	Declaration string
@@ -104,7 +106,7 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 	const parallel = 2
 	options := steps.Options{
 		Targets: []target.Target{target.FormedBy(server, o.Form)}, Names: []string{name}, Features: files, IDs: o.IDs,
-		Tags: o.Tags, Levels: o.Levels, Require: o.Require, Retry: o.Retry,
+		Tags: o.Tags, Levels: o.Levels, Part: o.Suite, Require: o.Require, Retry: o.Retry,
 		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed),
 		Suite: "go test", Command: []string{"go", "test"},
 	}
@@ -127,13 +129,15 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 
 // selectFrom uses the selection in a declaration, unless there is another one.
 func (o *Options) selectFrom(known *declaration.File) {
-	if len(o.IDs)+len(o.Tags)+len(o.Levels) > 0 {
+	if len(o.IDs)+len(o.Tags)+len(o.Levels)+len(o.Suite) > 0 {
 		return
 	}
 	for _, s := range known.Settings {
 		switch s.Name {
 		case "id":
 			o.IDs = s.Values
+		case "suite":
+			o.Suite = strings.Join(s.Values, "")
 		case "tags":
 			o.Tags = strings.Join(s.Values, " && ")
 		case "level":

@@ -6,5 +6,5 @@ import "embed"
 
 // FS holds the feature files ("redirection/moved.feature"), ladder.yaml and profiles.yaml.
 //
-//go:embed */*.feature ladder.yaml profiles.yaml
+//go:embed */*.feature ladder.yaml former-rungs.yaml profiles.yaml
 var FS embed.FS

@@ -21,6 +21,7 @@ type Console struct {
 	options  ConsoleOptions
 	idWidth  int
 	onColumn int
+	progress progress
 }
 
 // ConsoleOptions configure a Console.
@@ -29,6 +30,8 @@ type ConsoleOptions struct {
 	Color bool
 	// Quiet leaves out the lines during the run, but not the summary.
 	Quiet bool
+	// Progress says how progress is shown. With any style but the first, only results that need attention get a line.
+	Progress ProgressStyle
 	// Succeeds means that the command exits with 0 once the target was tested, whatever the results are. The summary
 	// then names no exit code.
 	Succeeds bool
@@ -46,7 +49,7 @@ const maxReasonRunes = 100
 
 // NewConsole returns a console that writes to out.
 func NewConsole(out io.Writer, options ConsoleOptions) *Console {
-	return &Console{out: out, options: options, idWidth: 24, onColumn: 12}
+	return &Console{out: out, options: options, idWidth: 24, onColumn: 12, progress: progress{style: options.Progress}}
 }
 
 // ColorWanted reports whether to use colour: only on a terminal that is not dumb, and only if NO_COLOR is unset or
@@ -61,13 +64,13 @@ func ColorWanted(f *os.File, getenv func(string) string) bool {
 
 // Event prints a line for an event. It ignores write errors, since a closed terminal must not end a run.
 func (c *Console) Event(e Event) {
-	if c.options.Quiet && e.Waiting == nil {
-		return
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.progress.erase(c.out)
+	defer c.progress.show(c.out, e)
 	switch {
-	case e.Result != nil:
+	case c.options.Quiet && e.Waiting == nil:
+	case e.Result != nil && (c.options.Progress == ProgressEachResult || needsAttention(e.Result)):
 		c.result(e)
 	case e.Waiting != nil:
 		fmt.Fprintf(c.out, "waiting  %s%s\n", text.OneLine(e.Waiting.Name, 0),
@@ -105,6 +108,7 @@ func (c *Console) result(e Event) {
 func (c *Console) End(r *Report, dir string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.progress.erase(c.out)
 	var b strings.Builder
 	c.unexpected(&b, r)
 	c.counts(&b, r)
@@ -129,10 +133,11 @@ func (c *Console) End(r *Report, dir string) {
 	io.WriteString(c.out, b.String())
 }
 
-// Say prints a line, unless it is empty.
+// Say prints a line in place of the progress, or only erases that if the line is empty.
 func (c *Console) Say(line string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.progress.erase(c.out)
 	if line != "" {
 		fmt.Fprintln(c.out, text.Printable(line))
 	}
@@ -360,7 +365,14 @@ func (c *Console) ladder(b *strings.Builder, r *Report) {
 		if !climbed && len(missing) == 0 {
 			continue
 		}
-		fmt.Fprintf(b, "%s  %s: %s\n", title, text.OneLine(t.Name, 0), text.OneLine(climb.Words(), 0))
+		words := climb.Words()
+		if r.IsCorrect(t.Name) {
+			words = "at the top"
+		}
+		if r.InSuite(t.Name, SuiteCore).Cases > 0 {
+			words += "; " + r.SuiteWords(t.Name)
+		}
+		fmt.Fprintf(b, "%s  %s: %s\n", title, text.OneLine(t.Name, 0), text.OneLine(words, 0))
 		title = ""
 		for _, next := range result.Outline(missing) {
 			fmt.Fprintf(b, "    %s\n", text.OneLine(next.Words(), 0))

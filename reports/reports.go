@@ -64,6 +64,16 @@ const (
 	May    = result.May
 )
 
+// The parts of the suite.
+const (
+	SuiteCore     = result.SuiteCore
+	SuiteCommands = result.SuiteCommands
+	SuiteControl  = result.SuiteControl
+)
+
+// Suites returns the parts of the suite.
+func Suites() []string { return result.Suites() }
+
 // The verdicts.
 const (
 	Pass         = result.Pass

@@ -14,9 +14,10 @@ import (
 // because the server's author is waiting for the result.
 const shortFormLimit = 10 * time.Second
 
-// Climb runs the ladder on one target, and stops at the first rung with a failure. Failures on single-node rungs do not
-// stop it: it also tries the first rung with several nodes, so that every new command shows progress. The report also
-// lists the scenarios of later rungs that need a missing command.
+// Climb runs the core on one target rung by rung, and stops at the first rung with a failure. Failures on single-node
+// rungs do not stop it: it also tries the first rung with several nodes, so that every new command shows progress. The
+// report also lists the scenarios of later rungs that need a missing command. The other scenarios run once the core has
+// passed; if no core scenario is selected, they are climbed in its place.
 func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 	p, err := o.plan()
 	if err != nil {
@@ -27,10 +28,15 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 	}
 	report := o.newReport(p)
 	var c *candidate
-	for i, batch := range p.batches() {
+	climbed, others := p.split()
+	batches := p.batches(climbed)
+	if len(others) > 0 {
+		batches = append(batches, others)
+	}
+	for i, batch := range batches {
 		switch i {
 		case 0: // no scenario with several nodes yet
-			c = examineAll(ctx, &o, plan{batch, p.ladder, p.profiles})[0]
+			c = examineAll(ctx, &o, plan{chosen: batch, ladder: p.ladder, profiles: p.profiles})[0]
 		case 1:
 			name := c.report.Name
 			c = examineAll(ctx, &o, p)[0]
@@ -53,8 +59,8 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 		if climb, _ := report.Climb(c.report.Name); climb.First == nil {
 			continue
 		}
-		if i > 0 {
-			c.addBlocked(report, p.chosen)
+		if i > 0 || len(others) > 0 && len(batches) == 2 {
+			c.addBlocked(report, climbed)
 			break
 		}
 		o.formLimit = shortFormLimit
@@ -62,13 +68,28 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 	return report, nil
 }
 
+// split returns the scenarios that decide a target's rung, and the others.
+func (p *plan) split() (climbed, others catalogue.Catalogue) {
+	for _, s := range p.chosen {
+		if s.Suite() == reports.SuiteCore {
+			climbed = append(climbed, s)
+		} else {
+			others = append(others, s)
+		}
+	}
+	if len(climbed) == 0 {
+		return others, nil
+	}
+	return climbed, others
+}
+
 // batches groups the scenarios that run together: first all single-node rungs, which take a second, then one rung at a
 // time.
-func (p *plan) batches() []catalogue.Catalogue {
+func (p *plan) batches(chosen catalogue.Catalogue) []catalogue.Catalogue {
 	var all []catalogue.Catalogue
 	alone := true
 	for _, r := range p.ladder.Rungs {
-		on := slices.DeleteFunc(slices.Clone(p.chosen), func(s *catalogue.Scenario) bool { return s.Phase != r.Number })
+		on := slices.DeleteFunc(slices.Clone(chosen), func(s *catalogue.Scenario) bool { return s.Phase != r.Number })
 		if len(on) == 0 {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"strconv"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
@@ -27,7 +28,11 @@ type Options struct {
 	Tags   string
 	Levels []reports.Level
 	IDs    []string
-	// Phase selects the scenarios of one rung of the ladder, UpTo those of all rungs up to one; 0 means all.
+	// Part selects a part of the suite: "core", "commands" or "control". Empty means all.
+	Part string
+	// Rung selects one rung of the ladder, TopRung all rungs up to one: by position, name or id.
+	Rung, TopRung string
+	// Phase and UpTo are the same by id, and also select what the first release had there; 0 means all.
 	Phase, UpTo int
 
 	// Require makes it a failure if a target does not join or lacks an ability. Otherwise neither gives a verdict.
@@ -91,6 +96,7 @@ type plan struct {
 	chosen   catalogue.Catalogue
 	ladder   *catalogue.Ladder
 	profiles catalogue.Profiles
+	coreSize int // number of core cases of level must, selected or not
 }
 
 // plan reads the features and selects scenarios.
@@ -109,16 +115,29 @@ func (o *Options) plan() (p plan, err error) {
 		return p, err
 	}
 	_, unknown := p.profiles.Named(o.Profile)
-	if err := errors.Join(p.ladder.Check(o.Phase), p.ladder.Check(o.UpTo), unknown); err != nil {
+	selection, err := o.selection(p.ladder)
+	if err := errors.Join(err, unknown); err != nil {
 		return p, err
 	}
-	p.chosen, err = o.selection().Choose(all)
+	for _, s := range all {
+		if s.Suite() == reports.SuiteCore && s.Level == reports.Must {
+			p.coreSize++
+		}
+	}
+	p.chosen, err = selection.Choose(all)
 	return p, err
 }
 
 // selection returns the options that select scenarios.
-func (o *Options) selection() catalogue.Selection {
-	return catalogue.Selection{Tags: o.Tags, Levels: o.Levels, IDs: o.IDs, Phase: o.Phase, UpTo: o.UpTo}
+func (o *Options) selection(ladder *catalogue.Ladder) (catalogue.Selection, error) {
+	only, noRung := ladder.Find(o.Rung)
+	top, noTop := ladder.Find(o.TopRung)
+	selection := catalogue.Selection{Tags: o.Tags, Levels: o.Levels, IDs: o.IDs, Suite: o.Part, Rung: only.Number,
+		TopRung: top.Number, Phase: o.Phase, UpTo: o.UpTo}
+	if o.UpTo == 0 && o.TopRung == strconv.Itoa(top.Number) { // as the first release was asked
+		selection.TopRung, selection.UpTo = 0, top.Number
+	}
+	return selection, errors.Join(noRung, noTop, ladder.Check(o.Phase), ladder.Check(o.UpTo))
 }
 
 func (o *Options) permission() cluster.Permission {

@@ -178,26 +178,26 @@ func TestProfileDiffers(t *testing.T) {
 	}
 }
 
-func TestSelectionByPhase(t *testing.T) {
+func TestSelectionByRung(t *testing.T) {
 	for _, c := range []struct {
-		phase, upTo int
-		holds       func(phase int) bool
+		rung, upTo string
+		holds      func(phase int) bool
 	}{
-		{39, 0, func(p int) bool { return p == 39 }},
-		{0, 38, func(p int) bool { return p <= 38 }},
+		{"39", "", func(p int) bool { return p == 39 }},
+		{"", "5", func(p int) bool { return p <= 38 }},
 	} {
-		cases, err := List(Options{Features: features.FS, Phase: c.phase, UpTo: c.upTo})
+		cases, err := List(Options{Features: features.FS, Rung: c.rung, TopRung: c.upTo})
 		if err != nil || len(cases) == 0 {
 			t.Fatalf("%+v: %d cases, %v", c, len(cases), err)
 		}
 		for _, k := range cases {
 			if !c.holds(k.Phase) {
-				t.Errorf("%s is on %d, and %d up to %d was asked for", k.ID, k.Phase, c.phase, c.upTo)
+				t.Errorf("%s is on %d, and %q up to %q was asked for", k.ID, k.Phase, c.rung, c.upTo)
 			}
 		}
 	}
-	_, err := List(Options{Features: features.FS, Phase: 12})
-	if err == nil || !strings.Contains(err.Error(), "36 key slots, 37 nodes, ids and flags, 38") {
+	_, err := List(Options{Features: features.FS, Rung: "17"})
+	if err == nil || !strings.Contains(err.Error(), "3 key slots; 4 nodes, ids and flags; 5") {
 		t.Errorf("a phase that is not there: %v", err)
 	}
 }

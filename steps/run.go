@@ -43,7 +43,7 @@ func (o *Options) newReport(p plan) *reports.Report {
 		Schema: reports.Schema, Suite: o.Suite, Command: o.Command, Started: time.Now(), Seed: o.Seed,
 		Host: reports.Host{OS: runtime.GOOS + "/" + runtime.GOARCH, Kernel: kernel(), CPU: cpu(),
 			Cores: runtime.NumCPU(), GoVersion: runtime.Version()},
-		Ladder: p.ladder.Rungs,
+		Ladder: p.ladder.Rungs, CoreSize: p.coreSize,
 	}
 }
 
@@ -54,7 +54,7 @@ func (o *Options) runAll(
 	if o.lateness == nil {
 		o.lateness = lateness
 	}
-	progress := newProgress(o, candidates, len(chosen)*o.rounds())
+	progress := newProgress(o, candidates, chosen)
 	results := make([][]reports.Result, len(candidates))
 	var running sync.WaitGroup
 	for i, c := range candidates {

@@ -3,7 +3,6 @@ package steps
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"regexp"
 	"slices"
@@ -22,6 +21,9 @@ import (
 // that the result comes after a second instead of a minute.
 
 const meetCommand = "CLUSTER MEET"
+
+// meetsNobody ends the reason if CLUSTER MEET is accepted, but has no effect.
+const meetsNobody = ", and the node still lists itself alone"
 
 // meetLimit is how long a node may take to list another after CLUSTER MEET. Servers list it before it has answered.
 const meetLimit = 3 * time.Second
@@ -48,7 +50,7 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 			return nil
 		}
 		if time.Since(began) > meetLimit {
-			c.missingCommands[meetCommand] = fmt.Sprintf("%s, and the node still lists itself alone", reply.Brief())
+			c.missingCommands[meetCommand] = reply.Brief() + meetsNobody
 			return nil
 		}
 		select {
@@ -123,7 +125,9 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 		}
 	}
 	for _, command := range needed {
-		if c.missingCommands[command] != "" {
+		reason := c.missingCommands[command]
+		needsOnlyReply := s.Shape.Nodes() == 1 && s.Shape.Demands == (catalogue.Demands{})
+		if reason != "" && !(needsOnlyReply && strings.HasSuffix(reason, meetsNobody)) {
 			return command
 		}
 	}

@@ -6,22 +6,22 @@ Feature: Requests and replies
 
   Rule: Each request has one reply, in the order of the requests
 
-    @id:basics/ping/1 @must @harmless
+    @id:basics/ping/1 @must @core @harmless
     Scenario: PING replies PONG
       Given a node that serves every slot
       Then "PING" sent to node A gives simple "PONG"
 
-    @id:basics/ping/2 @must @harmless
+    @id:basics/ping/2 @must @core @harmless
     Scenario: PING with an argument replies with the argument
       Given a node that serves every slot
       Then "PING hello" sent to node A gives bulk "hello"
 
-    @id:basics/echo/1 @must @harmless
+    @id:basics/echo/1 @must @core @harmless
     Scenario: ECHO replies with its argument
       Given a node that serves every slot
       Then "ECHO hello" sent to node A gives bulk "hello"
 
-    @id:basics/case/1 @must @harmless
+    @id:basics/case/1 @must @core @harmless
     Scenario: Command names are not case-sensitive
       Given a node that serves every slot
       When a client sends to node A:
@@ -29,7 +29,7 @@ Feature: Requests and replies
         | ping    | simple "PONG" |
         | PiNg    | simple "PONG" |
 
-    @id:basics/pipeline/1 @must
+    @id:basics/pipeline/1 @must @core
     Scenario: Pipelined requests are answered in order
       Given a node that serves every slot
       When a client sends to node A in one pipeline:
@@ -40,7 +40,7 @@ Feature: Requests and replies
         | SET first 2  | simple "OK"   |
         | GET first    | bulk "2"      |
 
-    @id:basics/pieces/1 @must
+    @id:basics/pieces/1 @must @core
     Scenario: A request that arrives in two parts is answered once it is complete
       Given a node that serves every slot
       When a client sends the bytes "*2\r\n$4\r\nPING\r\n$5\r\nhe" to node A
@@ -49,7 +49,7 @@ Feature: Requests and replies
       When the client sends the rest, "llo\r\n"
       Then the answer is bulk "hello"
 
-    @id:basics/inline/1 @should @harmless
+    @id:basics/inline/1 @should @core @harmless
     Scenario: An inline command gets a reply
       Given a node that serves every slot
       When a client sends the bytes "PING\r\n" to node A
@@ -57,7 +57,7 @@ Feature: Requests and replies
 
   Rule: GET returns the value of SET byte for byte until the key is overwritten, deleted or expired
 
-    @id:basics/get/1 @must
+    @id:basics/get/1 @must @core
     Scenario: GET returns the value that SET has stored
       Given a node that serves every slot
       When a client sends to node A:
@@ -65,12 +65,12 @@ Feature: Requests and replies
         | SET hello world | simple "OK"  |
         | GET hello       | bulk "world" |
 
-    @id:basics/get/2 @must @harmless
+    @id:basics/get/2 @must @core @harmless
     Scenario: GET of a missing key returns null, not an empty string
       Given a node that serves every slot
       Then "GET never-set" sent to node A gives null
 
-    @id:basics/get/3 @must
+    @id:basics/get/3 @must @core
     Scenario: SET replaces the value of its key and changes no other key
       Given a node that serves every slot
       When a client sends to node A:
@@ -81,7 +81,7 @@ Feature: Requests and replies
         | GET a       | bulk "three" |
         | GET b       | bulk "2"    |
 
-    @id:basics/get/4 @must
+    @id:basics/get/4 @must @core
     Scenario Outline: A value can have any bytes: <what>
       Given a node that serves every slot
       When a client sends the bytes "*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$<length>\r\n<value>\r\n" to node A
@@ -97,7 +97,7 @@ Feature: Requests and replies
         | what is no text    | 3      | \\xff\\xfe\\x80          |
         | a reply            | 5      | +OK\\r\\n                |
 
-    @id:basics/get/8 @must
+    @id:basics/get/8 @must @core
     Scenario Outline: A key can have any bytes: <what>
       Given a node that serves every slot
       When a client sends the bytes "*3\r\n$3\r\nSET\r\n$<length>\r\n<key>\r\n$1\r\n1\r\n" to node A
@@ -113,7 +113,7 @@ Feature: Requests and replies
         | Greek             | 6      | κλε                      |
         | a brace           | 1      | {                        |
 
-    @id:basics/get/5 @must
+    @id:basics/get/5 @must @core
     Scenario: Keys that differ only in case or a trailing space are different keys
       Given a node that serves every slot
       When a client sends to node A:
@@ -125,7 +125,7 @@ Feature: Requests and replies
         | GET KEY        | bulk "large" |
         | GET "key "     | bulk "blank" |
 
-    @id:basics/get/6 @must
+    @id:basics/get/6 @must @core
     Scenario: A number with leading zeros is stored unchanged
       Given a node that serves every slot
       When a client sends to node A:
@@ -133,14 +133,14 @@ Feature: Requests and replies
         | SET number 007 | simple "OK" |
         | GET number    | bulk "007"  |
 
-    @id:basics/get/7 @must
+    @id:basics/get/7 @must @core
     Scenario: A client reads the value that another client has written
       Given a node that serves every slot
       When a client sends "SET shared 1" to node A
       And another client sends "GET shared" to node A
       Then the reply is bulk "1"
 
-    @id:basics/del/1 @must
+    @id:basics/del/1 @must @core
     Scenario: DEL deletes keys and returns how many of them existed
       Given a node that serves every slot
       When a client sends to node A:
@@ -151,7 +151,7 @@ Feature: Requests and replies
         | DEL {a}1          | integer 0   |
         | GET {a}2          | null        |
 
-    @id:basics/exists/1 @must
+    @id:basics/exists/1 @must @core
     Scenario: EXISTS returns 1 for an existing key and 0 for a missing one
       Given a node that serves every slot
       When a client sends to node A:
@@ -160,7 +160,7 @@ Feature: Requests and replies
         | SET here 1  | simple "OK" |
         | EXISTS here | integer 1   |
 
-    @id:basics/incr/1 @must
+    @id:basics/incr/1 @must @core
     Scenario: INCR increments a number and refuses a value that is not an integer
       Given a node that serves every slot
       When a client sends to node A:
@@ -171,7 +171,7 @@ Feature: Requests and replies
         | SET {n}word x  | simple "OK" |
         | INCR {n}word   | error "ERR value is not an integer or out of range" |
 
-    @id:basics/mget/1 @must
+    @id:basics/mget/1 @must @core
     Scenario: MGET returns the values that MSET has stored, in the order of the requested keys
       Given a node that serves every slot
       When a client sends to node A:
@@ -179,7 +179,7 @@ Feature: Requests and replies
         | MSET {m}1 one {m}2 two | simple "OK"                        |
         | MGET {m}2 {m}none {m}1 | array [bulk "two", null, bulk "one"] |
 
-    @id:basics/expire/1 @must
+    @id:basics/expire/1 @must @core
     Scenario: TTL returns the time to live of a key, -1 without one and -2 for a missing key
       Given a node that serves every slot
       When a client sends to node A:
@@ -192,7 +192,7 @@ Feature: Requests and replies
         | TTL {t}long         | integer from 90 to 100   |
         | TTL {t}none         | integer -2               |
 
-    @id:basics/flushall/1 @must
+    @id:basics/flushall/1 @must @core
     Scenario: FLUSHALL deletes all keys
       Given a node that serves every slot
       When a client sends to node A:
@@ -203,7 +203,7 @@ Feature: Requests and replies
 
   Rule: An invalid command gets an error, and the connection stays usable
 
-    @id:basics/unknown/1 @must @harmless
+    @id:basics/unknown/1 @must @core @harmless
     Scenario: An unknown command gets an error, and the connection stays usable
       Given a node that serves every slot
       When a client sends to node A:
@@ -211,7 +211,7 @@ Feature: Requests and replies
         | NO-SUCH-COMMAND hello  | an error that begins with "ERR" |
         | PING                   | simple "PONG"               |
 
-    @id:basics/unknown/2 @must @harmless
+    @id:basics/unknown/2 @must @core @harmless
     Scenario: An error in a pipeline does not affect the other requests
       Given a node that serves every slot
       When a client sends to node A in one pipeline:
@@ -220,7 +220,7 @@ Feature: Requests and replies
         | NO-SUCH-COMMAND | an error that begins with "ERR" |
         | PING 2          | bulk "2"                        |
 
-    @id:basics/arity/1 @must @harmless
+    @id:basics/arity/1 @must @core @harmless
     Scenario Outline: <command> is refused because of the wrong number of arguments
       Given a node that serves every slot
       Then "<command>" sent to node A gives an error that begins with "ERR wrong number of arguments"

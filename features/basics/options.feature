@@ -263,7 +263,7 @@ Feature: Options
         | field | value |
         | latency_percentiles_usec_get | p50=...,p100=... |
 
-    @id:basics/options/10 @must @since:7.0 @needs:config @cmd:config-set
+    @id:basics/options/10 @must @core @since:7.0 @needs:config @cmd:config-set
     Scenario: client-query-buffer-limit closes the connection of a request that is too large
       Given a cluster of 1 primary
       When "client-query-buffer-limit" is set to "1mb" on node A

@@ -6,7 +6,7 @@ Feature: Claims
 
   Rule: A node that claims a slot with a greater config epoch than the owner's becomes the owner for all nodes
 
-    @id:bus/claims/1 @must @needs:puppet
+    @id:bus/claims/1 @must @core @needs:puppet
     Scenario: A node that claims a slot with a greater config epoch becomes the owner
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -18,7 +18,7 @@ Feature: Claims
         | field        | value |
         | cluster_size | 4     |
 
-    @id:bus/claims/2 @must @needs:puppet
+    @id:bus/claims/2 @must @core @needs:puppet
     Scenario: A primary that loses its last slot to a claim becomes a replica of the new owner
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -34,7 +34,7 @@ Feature: Claims
       Then within 1 node timeout every node names X as the owner of slot 0
       And for 2 node timeouts every node lists D as a primary
 
-    @id:bus/claims/16 @must @needs:puppet @cmd:cluster-setslot
+    @id:bus/claims/16 @must @core @needs:puppet @cmd:cluster-setslot
     Scenario: A node ignores claims to an importing slot until the slot is closed
       A slot that was opened by a command is closed by a command, not by a claim.
 
@@ -50,7 +50,7 @@ Feature: Claims
 
   Rule: A claim with a lesser epoch changes nothing, and the node that makes it is sent an UPDATE about the owner
 
-    @id:bus/claims/3 @must @needs:puppet
+    @id:bus/claims/3 @must @core @needs:puppet
     Scenario: A claim with a lesser config epoch is ignored, and answered with an UPDATE
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -68,7 +68,7 @@ Feature: Claims
       And puppet X sends node B a ping
       Then within 1 node timeout node B has sent puppet X an update: node Y owns slot 0 with config epoch 99
 
-    @id:bus/claims/26 @must @needs:puppet
+    @id:bus/claims/26 @must @core @needs:puppet
     Scenario: An UPDATE names only the slots that the owner still claims
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -79,7 +79,7 @@ Feature: Claims
       When puppet Y claims slot 0 with config epoch 50
       Then within 1 node timeout every node has sent puppet Y an update: node X owns slot 0 with config epoch 99
 
-    @id:bus/claims/29 @must @needs:puppet
+    @id:bus/claims/29 @must @core @needs:puppet
     Scenario: A claim that is outdated for its last slot only is answered with an UPDATE
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -104,7 +104,7 @@ Feature: Claims
 
   Rule: A slot stays with its owner until another node claims it, even if the owner no longer claims it
 
-    @id:bus/claims/5 @must @needs:puppet
+    @id:bus/claims/5 @must @core @needs:puppet
     Scenario: A slot keeps its owner when the owner no longer claims the slot
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -124,7 +124,7 @@ Feature: Claims
       And puppet Y claims slot 0 with config epoch 50
       Then within 2 node timeouts every node names Y as the owner of slot 0
 
-    @id:bus/claims/31 @must @needs:puppet
+    @id:bus/claims/31 @must @core @needs:puppet
     Scenario: A failed node keeps its slots until a node with a greater config epoch claims them
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -136,7 +136,7 @@ Feature: Claims
       When puppet Y claims slot 0 with config epoch 50
       Then for 2 node timeouts every node names X as the owner of slot 0
 
-    @id:bus/claims/30 @must @needs:puppet
+    @id:bus/claims/30 @must @core @needs:puppet
     Scenario: A node that has exchanged one slot for another owns the new one
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -158,7 +158,7 @@ Feature: Claims
       When puppet Y claims slot 0 with config epoch 50
       Then for 2 node timeouts every node names X as the owner of slot 0
 
-    @id:bus/claims/19 @must @since:7.2 @needs:puppet @cmd:cluster-addslots
+    @id:bus/claims/19 @must @core @since:7.2 @needs:puppet @cmd:cluster-addslots
     Scenario: A slot that its owner no longer claims can be deleted and assigned to another node
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -192,14 +192,14 @@ Feature: Claims
 
   Rule: A replica claims no slots: those in its header are its primary's
 
-    @id:bus/claims/7 @must @needs:puppet
+    @id:bus/claims/7 @must @core @needs:puppet
     Scenario: A replica that claims a slot with a greater config epoch does not become the owner
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
       When puppet X claims slot 0 with config epoch 99
       Then for 1 node timeout every node names A as the owner of slot 0
 
-    @id:bus/claims/25 @must @needs:puppet
+    @id:bus/claims/25 @must @core @needs:puppet
     Scenario: A primary that becomes a replica has no slots any more
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -210,7 +210,7 @@ Feature: Claims
 
   Rule: An UPDATE from a known node is accepted if its config epoch is greater than the one known for that owner
 
-    @id:bus/claims/8 @must @needs:puppet
+    @id:bus/claims/8 @must @core @needs:puppet
     Scenario: An UPDATE with a greater config epoch changes the owner of slots
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -226,7 +226,7 @@ Feature: Claims
       Then within 1 node timeout node A gives node B config epoch 99
       And node A names B as the owner of slot 5461
 
-    @id:bus/claims/23 @must @needs:puppet
+    @id:bus/claims/23 @must @core @needs:puppet
     Scenario: An UPDATE does not change slots whose owner has a greater config epoch
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -269,7 +269,7 @@ Feature: Claims
       When puppet X claims slot 0 with config epoch 5
       Then for 1 node timeout every node gives puppet X config epoch 99
 
-    @id:bus/claims/24 @must @needs:puppet
+    @id:bus/claims/24 @must @core @needs:puppet
     Scenario: A replica becomes a primary by an UPDATE that names it as an owner
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
@@ -281,7 +281,7 @@ Feature: Claims
 
   Rule: Claims and epochs of unknown nodes are ignored
 
-    @id:bus/claims/11 @must @needs:puppet
+    @id:bus/claims/11 @must @core @needs:puppet
     Scenario: A claim from an unknown node is ignored, and so is its config epoch
       Given a cluster of 3 primaries
       And a puppet X that no node has met
@@ -293,7 +293,7 @@ Feature: Claims
 
   Rule: A node adopts the greatest current epoch that it receives from a known node
 
-    @id:bus/claims/12 @must @needs:puppet
+    @id:bus/claims/12 @must @core @needs:puppet
     Scenario: Every node adopts a greater current epoch from a known node
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -302,7 +302,7 @@ Feature: Claims
         | field                 | value |
         | cluster_current_epoch | 99    |
 
-    @id:bus/claims/15 @must @needs:puppet
+    @id:bus/claims/15 @must @core @needs:puppet
     Scenario: A config epoch can have more than 32 bits
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -312,7 +312,7 @@ Feature: Claims
 
   Rule: Of two primaries with the same config epoch, the one with the lesser id takes a new one
 
-    @id:bus/claims/13 @must @needs:puppet
+    @id:bus/claims/13 @must @core @needs:puppet
     Scenario: Of two primaries with the same config epoch, the one with the lesser id takes a new one
       Given a cluster of 3 primaries
       And a puppet X with the greatest id joins
@@ -325,7 +325,7 @@ Feature: Claims
         | cluster_my_epoch      | 4     |
         | cluster_current_epoch | 4     |
 
-    @id:bus/claims/14 @must @needs:puppet
+    @id:bus/claims/14 @must @core @needs:puppet
     Scenario: Of two primaries with the same config epoch, the one with the greater id keeps it
       Given a cluster of 3 primaries
       And a puppet X with the least id joins
@@ -344,7 +344,7 @@ Feature: Claims
 
   Rule: A node that loses a slot to a claim deletes its keys in that slot
 
-    @id:bus/dirty/1 @must @needs:puppet
+    @id:bus/dirty/1 @must @core @needs:puppet
     Scenario: A primary that loses a slot to a claim deletes its keys of the slot
       Given a cluster of 3 primaries with 1 replica each
       And keys "hello", "{hello}1", "{hello}2", "alpha" hold "x"

@@ -16,7 +16,7 @@ Feature: Elections
 
   Rule: A replica takes over when the majority of the primaries with slots have voted for it
 
-    @id:bus/elections/1 @must @needs:puppet @needs:kill
+    @id:bus/elections/1 @must @core @needs:puppet @needs:kill
     Scenario: A replica that gets no votes tries again, and takes over once it gets them
       When node A is killed
       And puppet X says that node A may be failing
@@ -56,7 +56,7 @@ Feature: Elections
 
   Rule: When an election is due, a replica sends its offset to the other replicas of its primary
 
-    @id:bus/elections/8 @must @needs:puppet @needs:kill
+    @id:bus/elections/8 @must @core @needs:puppet @needs:kill
     Scenario: Before an election, a replica sends its offset to the other replicas of its primary
       Given a puppet Z joins as a replica of node A
       When node A is killed
@@ -66,7 +66,7 @@ Feature: Elections
 
   Rule: A replica does not request votes before its primary has failed
 
-    @id:bus/elections/3 @must @needs:puppet @needs:kill
+    @id:bus/elections/3 @must @core @needs:puppet @needs:kill
     Scenario: A replica does not request votes while its primary is only suspected
       When node A is killed
       And puppet X says that node A may be failing
@@ -84,7 +84,7 @@ Feature: Elections
 
   Rule: The config epoch of the winner is the epoch of its election, which is greater than all previous ones
 
-    @id:bus/elections/4 @must @needs:puppet @needs:kill
+    @id:bus/elections/4 @must @core @needs:puppet @needs:kill
     Scenario: The new primary has the epoch of its election as its config epoch
       When puppet X votes for everybody
       And puppet Y votes for everybody
@@ -106,7 +106,7 @@ Feature: Elections
 
   Rule: Votes of nodes without slots and of earlier elections do not count
 
-    @id:bus/elections/5 @must @needs:puppet @needs:kill
+    @id:bus/elections/5 @must @core @needs:puppet @needs:kill
     Scenario: The vote of a node without slots does not count
       Given a puppet Z joins
       When puppet X votes for everybody
@@ -117,7 +117,7 @@ Feature: Elections
       Then within 5 node timeouts node A1 has sent puppet Z an auth-req
       And for 3 node timeouts nodes A1 are replicas
 
-    @id:bus/elections/6 @must @needs:puppet @needs:kill
+    @id:bus/elections/6 @must @core @needs:puppet @needs:kill
     Scenario: A vote from the epoch before the election does not count
       When puppet X votes for everybody in the epoch before
       And puppet Y votes for everybody
@@ -139,7 +139,7 @@ Feature: Elections
       And puppet Y answers the last request for its vote
       Then for 2 node timeouts node A1 lists A1 as a replica of X
 
-    @id:bus/elections/7 @must @slow @needs:puppet @needs:kill
+    @id:bus/elections/7 @must @core @slow @needs:puppet @needs:kill
     Scenario: Votes of the same primary in several elections do not add up
       When puppet X votes for everybody
       And node A is killed

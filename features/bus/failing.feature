@@ -27,7 +27,7 @@ Feature: Failure reports
 
   Rule: A suspected node is marked as failed when the majority of the primaries with slots have reported it
 
-    @id:bus/failing/3 @must @needs:puppet @needs:kill
+    @id:bus/failing/3 @must @core @needs:puppet @needs:kill
     Scenario: A suspected node is marked as failed when the majority of the primaries report it
       Given a cluster of 2 primaries
       And a puppet X joins
@@ -50,7 +50,7 @@ Feature: Failure reports
       And puppet X says that node B may be failing
       Then within 2 node timeouts node A has sent puppet Z a fail frame about node B
 
-    @id:bus/failing/4 @must @needs:puppet @needs:kill
+    @id:bus/failing/4 @must @core @needs:puppet @needs:kill
     Scenario: A failure report from a replica does not count
       Given a cluster of 2 primaries
       And a puppet X joins as a replica of node A
@@ -59,7 +59,7 @@ Feature: Failure reports
       Then within 3 node timeouts node A marks node B as "fail?"
       And for 2 node timeouts node A marks node B as "fail?"
 
-    @id:bus/failing/5 @must @needs:puppet @needs:kill
+    @id:bus/failing/5 @must @core @needs:puppet @needs:kill
     Scenario: A failure report that was withdrawn does not count
       Given a cluster of 2 primaries
       And a puppet X joins
@@ -74,7 +74,7 @@ Feature: Failure reports
       And puppet Y says that node B may be failing
       Then for 2 node timeouts node A marks node B as "fail?"
 
-    @id:bus/failing/6 @must @needs:puppet @needs:kill
+    @id:bus/failing/6 @must @core @needs:puppet @needs:kill
     Scenario: A failure report that is older than two node timeouts does not count
       Given a cluster of 2 primaries
       And a puppet X joins
@@ -92,7 +92,7 @@ Feature: Failure reports
 
   Rule: A node that suspects another reports it in its PINGs and PONGs, and counts the nodes that report the same
 
-    @id:bus/failing/7 @must @needs:puppet @needs:kill
+    @id:bus/failing/7 @must @core @needs:puppet @needs:kill
     Scenario: Every PING and PONG reports a suspected node, however many nodes the cluster has
       Given a cluster of 2 primaries with 3 replicas each
       And a puppet X joins
@@ -102,7 +102,7 @@ Feature: Failure reports
       And within 3 node timeouts node A has told puppet X that node B may be failing
       And for 3 node timeouts node A has told puppet X with every ping and pong since that node B may be failing
 
-    @id:bus/failing/20 @must @since:6.2 @needs:puppet @needs:pause
+    @id:bus/failing/20 @must @core @since:6.2 @needs:puppet @needs:pause
     Scenario: A replica that learns of a failure from the majority tells all other nodes
       Given a cluster of 1 primary with 1 replica each
       And a puppet X joins
@@ -126,7 +126,7 @@ Feature: Failure reports
       When a puppet X joins
       Then within 10 node timeouts nodes A, B have told puppet X that node C has failed
 
-    @id:bus/failing/13 @must @needs:puppet @needs:pause @cmd:cluster-count-failure-reports
+    @id:bus/failing/13 @must @core @needs:puppet @needs:pause @cmd:cluster-count-failure-reports
     Scenario: CLUSTER COUNT-FAILURE-REPORTS counts the nodes that currently report a failure
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -147,7 +147,7 @@ Feature: Failure reports
       When puppet X says that node B is well
       Then within 1 node timeout "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 0
 
-    @id:bus/failing/16 @must @needs:puppet @cmd:cluster-count-failure-reports @cmd:cluster-forget
+    @id:bus/failing/16 @must @core @needs:puppet @cmd:cluster-count-failure-reports @cmd:cluster-forget
     Scenario: A failure report from a forgotten node no longer counts
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -159,7 +159,7 @@ Feature: Failure reports
 
   Rule: A FAIL from a known node is accepted without counting reports, and one from an unknown node is ignored
 
-    @id:bus/failing/8 @must @needs:puppet
+    @id:bus/failing/8 @must @core @needs:puppet
     Scenario: A FAIL from a replica marks a reachable node as failed until it is connected again
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node A
@@ -167,7 +167,7 @@ Feature: Failure reports
       Then within 1 node timeout nodes A, C mark node B as "fail"
       And within 6 node timeouts nodes A, C list node B as connected
 
-    @id:bus/failing/9 @must @needs:puppet
+    @id:bus/failing/9 @must @core @needs:puppet
     Scenario: A FAIL from an unknown node is ignored
       Given a cluster of 3 primaries
       And a puppet X that no node has met
@@ -192,7 +192,7 @@ Feature: Failure reports
       Then for 1 node timeout every node lists node X as connected
       And every node does not list node Y
 
-    @id:bus/failing/10 @must @needs:puppet
+    @id:bus/failing/10 @must @core @needs:puppet
     Scenario: A node ignores a FAIL about itself
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -201,7 +201,7 @@ Feature: Failure reports
 
   Rule: A primary that fails again stays marked as failed for as long as the first time
 
-    @id:bus/failing/14 @must @needs:puppet
+    @id:bus/failing/14 @must @core @needs:puppet
     Scenario: A second FAIL marks a reachable primary as failed for as long as the first
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -214,7 +214,7 @@ Feature: Failure reports
 
   Rule: A node is suspected when it has been silent for a node timeout, and not before
 
-    @id:bus/failing/11 @must @needs:puppet
+    @id:bus/failing/11 @must @core @needs:puppet
     Scenario: A node that stops answering is marked as failed, but not before a node timeout
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -224,7 +224,7 @@ Feature: Failure reports
       When puppet X answers again
       Then within 2 node timeouts every node lists node X as connected
 
-    @id:bus/failing/22 @must @needs:puppet
+    @id:bus/failing/22 @must @core @needs:puppet
     Scenario: A node waits a whole node timeout for the answer to its ping
       Given a cluster of 1 primary
       And a puppet X joins
@@ -244,7 +244,7 @@ Feature: Failure reports
       When a puppet X joins
       Then for 3 node timeouts no running node leaves puppet X without a ping for a whole node timeout
 
-    @id:bus/failing/15 @must @needs:puppet
+    @id:bus/failing/15 @must @core @needs:puppet
     Scenario: A node is still pinged when gossip dates its last PONG in the future
       Given a cluster of 1 primary
       And a puppet X joins

@@ -5,7 +5,7 @@ Feature: Frames
 
   Rule: A node answers a PING with a PONG on the same link, whoever sent it
 
-    @id:bus/frames/1 @must
+    @id:bus/frames/1 @must @core
     Scenario: A PING from an unknown node is answered with a PONG
       Given a cluster of 3 primaries
       When a stranger sends node B a PING on the bus
@@ -22,7 +22,7 @@ Feature: Frames
 
   Rule: A node ignores an extension that it does not know, and reads what follows it
 
-    @id:bus/frames/8 @must @since:7.0 @needs:puppet
+    @id:bus/frames/8 @must @core @since:7.0 @needs:puppet
     Scenario: A node skips an unknown extension and reads the next one
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -40,7 +40,7 @@ Feature: Frames
 
   Rule: A node reads a published message of any length
 
-    @id:bus/frames/11 @must @needs:puppet
+    @id:bus/frames/11 @must @core @needs:puppet
     Scenario: A message of one byte on a channel of one byte is delivered
       Given a cluster of 1 primary
       And a puppet X joins
@@ -50,7 +50,7 @@ Feature: Frames
 
   Rule: Only a PING waits for a PONG
 
-    @id:bus/frames/12 @must @needs:config @cmd:cluster-setslot @cmd:cluster-nodes
+    @id:bus/frames/12 @must @core @needs:config @cmd:cluster-setslot @cmd:cluster-nodes
     Scenario: A node that has announced a new slot by a PONG waits for no answer to that
       With this node timeout, no link is opened again in the meantime.
 
@@ -61,7 +61,7 @@ Feature: Frames
 
   Rule: Gossip leaves out nodes whose address the sender has lost
 
-    @id:bus/frames/13 @must @needs:kill @needs:restart @needs:nodes-conf-edit
+    @id:bus/frames/13 @must @core @needs:kill @needs:restart @needs:nodes-conf-edit
     Scenario: Of two suspected nodes, the one without an address is not in the gossip
       Given a cluster of 3 primaries
       When nodes A, B, C are killed together
@@ -89,7 +89,7 @@ Feature: Frames
 
   Rule: A node ignores a frame whose length does not match its type and counts, and keeps the link
 
-    @id:bus/frames/4 @must
+    @id:bus/frames/4 @must @core
     Scenario Outline: A node ignores a <frame>, and keeps the link open
       Given a cluster of 3 primaries
       When a stranger sends node B a <frame>
@@ -112,7 +112,7 @@ Feature: Frames
 
   Rule: A node closes a link on which it receives a frame whose length is less than that of a header
 
-    @id:bus/frames/5 @must
+    @id:bus/frames/5 @must @core
     Scenario Outline: A node closes the link after a <frame>
       Given a cluster of 3 primaries
       When a stranger sends node B a <frame>
@@ -126,7 +126,7 @@ Feature: Frames
 
   Rule: Unknown nodes can neither fill a node's list of nodes nor keep other nodes from reaching it
 
-    @id:bus/frames/6 @must
+    @id:bus/frames/6 @must @core
     Scenario: A node that is asked to meet 200 nodes that do not exist does not keep them
       Given a cluster of 3 primaries
       When a stranger asks node B to meet 200 nodes that do not exist

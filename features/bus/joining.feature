@@ -17,7 +17,7 @@ Feature: Joining on the bus
 
   Rule: An unknown node that sends PING is answered and stays unknown
 
-    @id:bus/joining/2 @must @needs:puppet
+    @id:bus/joining/2 @must @core @needs:puppet
     Scenario: An unknown node that sends PINGs gets PONGs, and is not added
       Given a cluster of 3 primaries
       And a puppet X that no node has met
@@ -46,7 +46,7 @@ Feature: Joining on the bus
       When puppet X says that puppet Y has failed
       Then within 5 node timeouts every node lists node Y as connected
 
-    @id:bus/joining/4 @must @needs:puppet
+    @id:bus/joining/4 @must @core @needs:puppet
     Scenario: A new node in the gossip of an unknown node is not added
       Given a cluster of 3 primaries
       And a puppet X that no node has met
@@ -55,7 +55,7 @@ Feature: Joining on the bus
       Then for 1 node timeout every node does not list node Y
       And every node does not list node X
 
-    @id:bus/joining/14 @must @needs:puppet
+    @id:bus/joining/14 @must @core @needs:puppet
     Scenario: A node without an address in gossip is not added
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -65,7 +65,7 @@ Feature: Joining on the bus
       When puppet X says that puppet Y is well
       Then within 3 node timeouts every node lists node Y as connected
 
-    @id:bus/joining/7 @must @needs:puppet
+    @id:bus/joining/7 @must @core @needs:puppet
     Scenario: If gossip has the wrong address of a new node, the node at that address is not added
       If the node introduced itself to any node that answers there, two clusters would become one.
 
@@ -80,7 +80,7 @@ Feature: Joining on the bus
 
   Rule: A failed node is tried at the address that other nodes report, and is known again when it answers
 
-    @id:bus/joining/8 @must @needs:puppet
+    @id:bus/joining/8 @must @core @needs:puppet
     Scenario: A failed node whose address is wrong in gossip is connected again when it answers
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -125,7 +125,7 @@ Feature: Joining on the bus
       When puppet X says that puppet Y is at 127.0.0.2
       Then within 1 node timeout every node lists puppet Y at 127.0.0.2
 
-    @id:bus/joining/18 @must @needs:puppet @cmd:cluster-meet
+    @id:bus/joining/18 @must @core @needs:puppet @cmd:cluster-meet
     Scenario: CLUSTER MEET finds a known node at its new address
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -135,7 +135,7 @@ Feature: Joining on the bus
 
   Rule: Gossip does not bring a forgotten node back for a minute
 
-    @id:bus/joining/5 @must @needs:puppet
+    @id:bus/joining/5 @must @core @needs:puppet
     Scenario: Gossip does not add a forgotten node again
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -145,7 +145,7 @@ Feature: Joining on the bus
       Then for 2 node timeouts every node does not list node Y
       And every node lists node X as connected
 
-    @id:bus/joining/6 @must @needs:puppet @cmd:cluster-forget
+    @id:bus/joining/6 @must @core @needs:puppet @cmd:cluster-forget
     Scenario: Gossip does not add either of two forgotten nodes again
       Given a cluster of 3 primaries
       And a puppet X joins
@@ -158,7 +158,7 @@ Feature: Joining on the bus
       Then for 1 node timeout every node does not list node Y
       And every node does not list node Z
 
-    @id:bus/joining/19 @must @since:7.2 @needs:puppet @cmd:cluster-forget
+    @id:bus/joining/19 @must @core @since:7.2 @needs:puppet @cmd:cluster-forget
     Scenario: A node that was told to forget another one tells the others, for the rest of the minute
       Given a cluster of 1 primary
       And a puppet X joins
@@ -208,7 +208,7 @@ Feature: Joining on the bus
       When puppet X becomes a replica of puppet Y
       Then for 1 node timeout every node lists nodes A, B, C, X as connected
 
-    @id:bus/joining/11 @must @needs:puppet
+    @id:bus/joining/11 @must @core @needs:puppet
     Scenario: A primary that becomes a replica of its own replica does not disturb the other nodes
       Given a cluster of 3 primaries
       And a puppet X joins

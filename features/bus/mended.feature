@@ -18,7 +18,7 @@ Feature: Fixed bugs of the cluster bus
 
   Rule: The config epoch of the winner is the epoch of its election, which is greater than all previous ones
 
-    @id:bus/mended/2 @must @needs:puppet @cmd:cluster-failover @cmd:cluster-bumpepoch
+    @id:bus/mended/2 @must @core @needs:puppet @cmd:cluster-failover @cmd:cluster-bumpepoch
     Scenario: The winner of an election keeps a greater config epoch that it has taken meanwhile
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync

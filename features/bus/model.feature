@@ -7,7 +7,7 @@ Feature: Frames and orders in any sequence
 
   Rule: The rules for claims, failures, votes and open slots hold together, in every order of events
 
-    @id:bus/model/1 @must @slow @since:7.0 @needs:puppet @needs:config
+    @id:bus/model/1 @must @core @slow @since:7.0 @needs:puppet @needs:config
     Scenario Outline: A primary with <option> <value> follows the rules
       Given a cluster of 1 primary where "<option>" is "<value>"
       Then 400 random bus messages and admin commands change node A as the model predicts

@@ -6,7 +6,7 @@ Feature: The rank of a replica
 
   Rule: A replica does not wait for replicas with older data
 
-    @id:bus/ranks/1 @must @needs:puppet @needs:kill
+    @id:bus/ranks/1 @must @core @needs:puppet @needs:kill
     Scenario: The replica with the newest data of four requests votes without waiting for the others
       Given a cluster of 1 primary with 1 replica each
       And key "hello" holds "x"
@@ -31,7 +31,7 @@ Feature: The rank of a replica
       And puppet X sends node A1 a fail frame about node A
       Then within 5 node timeouts node A1 has asked puppet X for its vote without the flag that forces it
 
-    @id:bus/ranks/3 @must @needs:puppet @needs:config
+    @id:bus/ranks/3 @must @core @needs:puppet @needs:config
     Scenario: A replica without any data does not force its election
       Given a cluster of 1 primary
       And "cluster-replica-validity-factor" is set to "0" on node A

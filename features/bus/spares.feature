@@ -6,7 +6,7 @@ Feature: Which replica migrates, and where to
 
   Rule: Only a replica of a primary with the most replicas migrates, and only to one that has slots and should have one
 
-    @id:bus/spares/1 @must @slow @needs:puppet @cmd:cluster-replicate
+    @id:bus/spares/1 @must @core @slow @needs:puppet @cmd:cluster-replicate
     Scenario: A spare replica passes over a primary without slots and one that never had a replica
       X was a replica, and has no slots. Y got its slot before there were any replicas, and Z after that.
 

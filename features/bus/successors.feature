@@ -25,7 +25,7 @@ Feature: A replica and its changing primaries
 
   Rule: The offset of a replica counts as long as it stays in its shard, and no longer
 
-    @id:bus/successors/2 @must @since:7.2 @needs:puppet
+    @id:bus/successors/2 @must @core @since:7.2 @needs:puppet
     Scenario: A replica keeps its offset in a failover, after others have joined its shard and that has a new id
       Redis follows the successor only when that claims other slots than it is known to have.
 
@@ -55,7 +55,7 @@ Feature: A replica and its changing primaries
 
   Rule: A frame that was overtaken by a newer one on the other link has no effect
 
-    @id:bus/successors/4 @must @needs:puppet
+    @id:bus/successors/4 @must @core @needs:puppet
     Scenario: A late ping from its time as a replica does not take the slots from the new primary
       Given puppet Y becomes a replica of puppet X
       And within 1 node timeout node A lists Y as a replica of X
@@ -68,7 +68,7 @@ Feature: A replica and its changing primaries
 
   Rule: In a manual failover, a replica waits for the offset of its own primary
 
-    @id:bus/successors/5 @must @needs:puppet @cmd:cluster-failover
+    @id:bus/successors/5 @must @core @needs:puppet @cmd:cluster-failover
     Scenario: The offset of another primary that holds back writes does not count
       When a client sends "CLUSTER FAILOVER" to node A
       Then within 1 node timeout node A has sent puppet X an mfstart
@@ -78,7 +78,7 @@ Feature: A replica and its changing primaries
 
   Rule: A replica answers no request in the stream of its primary
 
-    @id:bus/successors/6 @must @needs:puppet @cmd:cluster-slots
+    @id:bus/successors/6 @must @core @needs:puppet @cmd:cluster-slots
     Scenario: A replica reads on after CLUSTER SLOTS in the stream
       When puppet X sends its replica "CLUSTER SLOTS"
       And puppet X sends its replica "SET world x"

@@ -6,7 +6,7 @@ Feature: Votes
 
   Rule: A primary votes once per epoch
 
-    @id:bus/votes/1 @must @needs:puppet
+    @id:bus/votes/1 @must @core @needs:puppet
     Scenario: A primary votes for only one of two replicas in the same epoch
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
@@ -27,7 +27,7 @@ Feature: Votes
       When puppet X asks node A for its vote in the same epoch although its primary is up
       Then for 1 node timeout node A has given puppet X 1 vote
 
-    @id:bus/votes/12 @must @needs:puppet @needs:nodes-conf @cmd:cluster-reset
+    @id:bus/votes/12 @must @core @needs:puppet @needs:nodes-conf @cmd:cluster-reset
     Scenario: After a hard reset, a node does not remember its last vote
       Its epochs start again at 0, so it may vote in any epoch.
 
@@ -41,14 +41,14 @@ Feature: Votes
 
   Rule: A primary does not vote in an epoch before its current one, nor against a primary that is up
 
-    @id:bus/votes/3 @must @needs:puppet
+    @id:bus/votes/3 @must @core @needs:puppet
     Scenario: A primary does not vote in an old epoch
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
       When puppet X asks node A for its vote in an old epoch although its primary is up
       Then for 1 node timeout node A has given puppet X 0 votes
 
-    @id:bus/votes/4 @must @needs:puppet
+    @id:bus/votes/4 @must @core @needs:puppet
     Scenario: A primary does not vote for a replica whose primary is up
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
@@ -68,7 +68,7 @@ Feature: Votes
 
   Rule: A primary does not vote for two replicas of the same primary within two node timeouts
 
-    @id:bus/votes/5 @must @needs:puppet
+    @id:bus/votes/5 @must @core @needs:puppet
     Scenario: A primary votes for a second replica of the same primary only after two node timeouts
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
@@ -84,7 +84,7 @@ Feature: Votes
 
   Rule: Only primaries with slots vote
 
-    @id:bus/votes/6 @must @needs:puppet
+    @id:bus/votes/6 @must @core @needs:puppet
     Scenario: A replica does not vote
       Given a cluster of 3 primaries with 1 replica each
       And a puppet X joins as a replica of node B
@@ -121,7 +121,7 @@ Feature: Votes
 
   Rule: A primary does not vote for a replica whose claim is older than what it knows about the slots
 
-    @id:bus/votes/9 @must @needs:puppet
+    @id:bus/votes/9 @must @core @needs:puppet
     Scenario: A primary does not vote for a replica whose claim to the slots is outdated, and still has its vote
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
@@ -134,7 +134,7 @@ Feature: Votes
 
   Rule: A vote is saved to disk before it is sent
 
-    @id:bus/votes/10 @must @needs:puppet @needs:kill @needs:restart
+    @id:bus/votes/10 @must @core @needs:puppet @needs:kill @needs:restart
     Scenario: A primary that was killed and restarted does not vote twice in the same epoch
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
@@ -149,7 +149,7 @@ Feature: Votes
 
   Rule: A primary pauses writes only for its own replicas
 
-    @id:bus/handover/1 @must @needs:puppet @cmd:cluster-failover
+    @id:bus/handover/1 @must @core @needs:puppet @cmd:cluster-failover
     Scenario: A primary pauses writes for a manual failover only if its own replica asks
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B

@@ -5,7 +5,7 @@ Feature: Keys that expire
 
   Rule: An expired key disappears from its primary and then from the replicas
 
-    @id:distribution/expiry/1 @must @cmd:set
+    @id:distribution/expiry/1 @must @core @cmd:set
     Scenario: An expired key is deleted on the primary and on its replica
       Given a cluster of 3 primaries with 1 replica each
       When a client sends to node A:

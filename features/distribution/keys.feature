@@ -13,13 +13,13 @@ Feature: Where keys are stored
       And a cluster client reads every one of the keys back
       And the key counts of the nodes add up to 2000
 
-    @id:distribution/keys/2 @must
+    @id:distribution/keys/2 @must @core
     Scenario: The keys are spread over the primaries in proportion to their slots
       Given a cluster of 3 primaries
       When a cluster client writes 2000 keys
       Then each node's share of the keys is what its share of the slots predicts, within 4 standard deviations
 
-    @id:distribution/keys/3 @must @cmd:cluster-countkeysinslot @cmd:cluster-getkeysinslot
+    @id:distribution/keys/3 @must @core @cmd:cluster-countkeysinslot @cmd:cluster-getkeysinslot
     Scenario: COUNTKEYSINSLOT and GETKEYSINSLOT over all slots find each key once
       Given a cluster of 3 primaries
       When a cluster client writes 2000 keys
@@ -60,7 +60,7 @@ Feature: Where keys are stored
       When a cluster client writes 1000 keys of slots 0-49
       Then SCAN of node A finds each of the keys, though those of slots 10-39 are deleted meanwhile
 
-    @id:distribution/keys/4 @must @cmd:cluster-getkeysinslot
+    @id:distribution/keys/4 @must @core @cmd:cluster-getkeysinslot
     Scenario: GETKEYSINSLOT returns at most as many keys as requested
       Given a cluster of 3 primaries
       And keys "{hello}1", "{hello}2", "{hello}3" hold "x"

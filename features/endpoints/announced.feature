@@ -5,7 +5,7 @@ Feature: Announced addresses and ports
 
   Rule: All nodes use the client port that a node announces, from the moment it is set
 
-    @id:endpoints/port/1 @must @needs:config @cmd:cluster-nodes @cmd:cluster-slots
+    @id:endpoints/port/1 @must @core @needs:config @cmd:cluster-nodes @cmd:cluster-slots
     Scenario: Other nodes use the client port that a node sets with cluster-announce-port
       Given a cluster of 3 primaries
       When "cluster-announce-port" is set to "7777" on node A
@@ -28,7 +28,7 @@ Feature: Announced addresses and ports
       When "cluster-announce-port" is set to "0" on node A
       Then within 3 node timeouts CLUSTER NODES on nodes B, C gives node A the address bulk "<A.ip>:<A.port>@<A.busport>"
 
-    @id:endpoints/port/7 @must @needs:config @needs:restart @cmd:cluster-nodes
+    @id:endpoints/port/7 @must @core @needs:config @needs:restart @cmd:cluster-nodes
     Scenario: A restarted node does not announce a port that is no longer configured
       Given a cluster of 3 primaries
       And "cluster-announce-port" is set to "7777" on node A
@@ -37,7 +37,7 @@ Feature: Announced addresses and ports
       Then CLUSTER NODES on node A gives node A the address bulk "<A.ip>:<A.port>@<A.busport>"
       And within 3 node timeouts CLUSTER NODES on nodes B, C gives node A the address bulk "<A.ip>:<A.port>@<A.busport>"
 
-    @id:endpoints/port/4 @must @needs:config @cmd:info
+    @id:endpoints/port/4 @must @core @needs:config @cmd:info
     Scenario: INFO on a replica shows the announced port of its primary
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -46,7 +46,7 @@ Feature: Announced addresses and ports
         | field       | value |
         | master_port | 7777  |
 
-    @id:endpoints/port/5 @must @since:7.0 @needs:config @cmd:cluster-nodes
+    @id:endpoints/port/5 @must @core @since:7.0 @needs:config @cmd:cluster-nodes
     Scenario: CLUSTER NODES shows the bus port set with cluster-announce-bus-port
       Given a cluster of 3 primaries
       When "cluster-announce-bus-port" is set to "17777" on node A
@@ -67,7 +67,7 @@ Feature: Announced addresses and ports
 
   Rule: All nodes use the address that a node announces, from the moment it is set
 
-    @id:endpoints/ip/1 @must @needs:config @cmd:cluster-nodes
+    @id:endpoints/ip/1 @must @core @needs:config @cmd:cluster-nodes
     Scenario: Other nodes redirect clients to the address set with cluster-announce-ip
       Given a cluster of 3 primaries
       When "cluster-announce-ip" is set to "127.0.0.2" on node A

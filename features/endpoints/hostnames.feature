@@ -13,7 +13,7 @@ Feature: Host names
       When node A is restarted
       Then within 5 node timeouts CLUSTER NODES on every node gives node A no hostname
 
-    @id:endpoints/hostname/1 @must @since:7.0 @needs:config @cmd:cluster-nodes @cmd:cluster-slots @cmd:cluster-shards
+    @id:endpoints/hostname/1 @must @core @since:7.0 @needs:config @cmd:cluster-nodes @cmd:cluster-slots @cmd:cluster-shards
     Scenario: Every node shows the host names set with cluster-announce-hostname
       Given a cluster of 3 primaries with 1 replica each
       When "cluster-announce-hostname" is set to "a.example" on node A
@@ -27,7 +27,7 @@ Feature: Host names
       And CLUSTER SLOTS on every node gives node B no hostname
       And CLUSTER SHARDS on every node gives node B no hostname
 
-    @id:endpoints/hostname/2 @must @since:7.0 @needs:config @cmd:cluster-nodes
+    @id:endpoints/hostname/2 @must @core @since:7.0 @needs:config @cmd:cluster-nodes
     Scenario: Every node learns when a host name changes or is removed
       Given a cluster of 3 primaries
       And "cluster-announce-hostname" is set to "a.example" on node A
@@ -47,7 +47,7 @@ Feature: Host names
         | CONFIG SET cluster-announce-hostname a,b            | an error that begins with "ERR" |
       Then CLUSTER NODES on node A gives node A no hostname
 
-    @id:endpoints/hostname/4 @must @since:7.0 @needs:config @needs:kill @needs:restart
+    @id:endpoints/hostname/4 @must @core @since:7.0 @needs:config @needs:kill @needs:restart
     Scenario: A restarted node still knows the host name of a node that is down
       Given a cluster of 3 primaries
       And "cluster-announce-hostname" is set to "a.example" on node A
@@ -57,7 +57,7 @@ Feature: Host names
       And node B is restarted
       Then CLUSTER NODES on node B gives node A the hostname bulk "a.example"
 
-    @id:endpoints/hostname/5 @must @since:7.0 @needs:config @cmd:cluster-nodes
+    @id:endpoints/hostname/5 @must @core @since:7.0 @needs:config @cmd:cluster-nodes
     Scenario: Host names of any length arrive whole
       On the bus, they are padded with NULs to a multiple of 8 bytes, with at least one.
 
@@ -86,7 +86,7 @@ Feature: Host names
       And CLUSTER SHARDS on node B gives node A the endpoint bulk "a.example"
       And "GET hello" sent to node C gives error "MOVED 866 <A.addr>"
 
-    @id:endpoints/preferred/2 @must @since:7.0 @needs:config @cmd:asking
+    @id:endpoints/preferred/2 @must @core @since:7.0 @needs:config @cmd:asking
     Scenario: With cluster-preferred-endpoint-type hostname, ASK has the host name of the target
       Given a cluster of 3 primaries
       And "cluster-announce-hostname" is set to "b.example" on node B
@@ -97,7 +97,7 @@ Feature: Host names
 
   Rule: A node with an unknown endpoint tells clients to use the host that they are connected to
 
-    @id:endpoints/unknown/1 @must @since:7.0 @needs:config @cmd:cluster-slots @cmd:cluster-shards
+    @id:endpoints/unknown/1 @must @core @since:7.0 @needs:config @cmd:cluster-slots @cmd:cluster-shards
     Scenario: With cluster-preferred-endpoint-type unknown-endpoint, MOVED has no host
       Given a cluster of 3 primaries
       When "cluster-preferred-endpoint-type" is set to "unknown-endpoint" on node B

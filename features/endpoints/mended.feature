@@ -5,7 +5,7 @@ Feature: Fixed bugs in the names of nodes
 
   Rule: A node can have a human-readable name, which is saved and sent to all nodes
 
-    @id:endpoints/mended/1 @must @since:7.2 @needs:config @needs:nodes-conf
+    @id:endpoints/mended/1 @must @core @since:7.2 @needs:config @needs:nodes-conf
     Scenario: A name of more than 40 bytes is saved whole
       Given 1 node that does not know any other
       When "cluster-announce-human-nodename" is set to "<64.letters>" on node A

@@ -83,7 +83,7 @@ Feature: Nodes with outdated data
       When a client sends "CLIENT UNPAUSE" to node A
       Then the answer is integer 0
 
-    @id:failure/behind/3 @must @needs:proxy @cmd:cluster-failover @cmd:exec
+    @id:failure/behind/3 @must @core @needs:proxy @cmd:cluster-failover @cmd:exec
     Scenario: During a manual failover, a transaction with writes is delayed
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -101,7 +101,7 @@ Feature: Nodes with outdated data
 
   Rule: A replica that has not yet received its primary's data does not take over
 
-    @id:failure/blank/1 @must @needs:proxy @needs:kill
+    @id:failure/blank/1 @must @core @needs:proxy @needs:kill
     Scenario: A new replica without data does not take over when its primary is killed
       Given a cluster of 3 primaries and 1 node without slots
       And key "hello" holds "world"
@@ -139,7 +139,7 @@ Feature: Nodes with outdated data
 
   Rule: A node drops the writes that its new primary does not have
 
-    @id:failure/diverged/1 @must @needs:proxy @cmd:cluster-failover @cmd:psync
+    @id:failure/diverged/1 @must @core @needs:proxy @cmd:cluster-failover @cmd:psync
     Scenario: After CLUSTER FAILOVER TAKEOVER, writes that the new primary has not received are dropped
       The other replica has such a write too, and drops it like the old primary. The new primary writes the same number of
       bytes, so the offsets do not show the difference.
@@ -160,7 +160,7 @@ Feature: Nodes with outdated data
 
   Rule: A primary that starts, or reaches the majority again, waits before it serves
 
-    @id:failure/rejoin/1 @must @needs:proxy @needs:config
+    @id:failure/rejoin/1 @must @core @needs:proxy @needs:config
     Scenario: A primary that reaches the majority again waits before it serves keys
       A primary waits for its node timeout, but at most five seconds. This one gets the longest node timeout, which
       leaves the other nodes enough time.
@@ -185,7 +185,7 @@ Feature: Nodes with outdated data
       And within 10 node timeouts node A1 lists nodes A, B, C as connected
       Then within 1 node timeout node A1 reports cluster_state "ok"
 
-    @id:failure/rejoin/2 @must @needs:kill @needs:restart
+    @id:failure/rejoin/2 @must @core @needs:kill @needs:restart
     Scenario: A restarted primary answers CLUSTERDOWN before it serves keys again
       Given a cluster of 3 primaries
       When node A is killed
@@ -195,7 +195,7 @@ Feature: Nodes with outdated data
 
   Rule: A failed primary with slots that answers again stays marked as failed for two node timeouts
 
-    @id:failure/forgiven/1 @must @needs:pause
+    @id:failure/forgiven/1 @must @core @needs:pause
     Scenario: A failed primary that answers again stays marked as failed for a while
       Given a cluster of 3 primaries
       When node A is paused
@@ -204,7 +204,7 @@ Feature: Nodes with outdated data
       Then for 1 node timeout nodes B, C mark node A as "fail"
       And within 8 node timeouts every node reports cluster_state "ok"
 
-    @id:failure/forgiven/2 @must @needs:pause
+    @id:failure/forgiven/2 @must @core @needs:pause
     Scenario: A failed replica or primary without slots is connected again as soon as it answers
       Given a cluster of 3 primaries with 1 replica each and 1 node without slots
       When node A1 is paused
@@ -214,7 +214,7 @@ Feature: Nodes with outdated data
       And node D is resumed
       Then within 1 node timeout nodes A, B, C list nodes A1, D as connected
 
-    @id:failure/forgiven/3 @must @needs:pause @needs:restart
+    @id:failure/forgiven/3 @must @core @needs:pause @needs:restart
     Scenario: A node that has restarted also keeps a failed primary marked as failed for a while
       Given a cluster of 3 primaries
       When node A is paused
@@ -335,7 +335,7 @@ Feature: Nodes with outdated data
         | sync_full       | 0     |
         | sync_partial_ok | 1     |
 
-    @id:failure/resync/19 @must @needs:kill @needs:restart @cmd:save @cmd:cluster-nodes
+    @id:failure/resync/19 @must @core @needs:kill @needs:restart @cmd:save @cmd:cluster-nodes
     Scenario: A replica that restarts with keys has no open slot
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "x"
@@ -498,7 +498,7 @@ Feature: Nodes with outdated data
       And node A1 is restarted
       Then within 3 node timeouts the key count of node A1 is 5
 
-    @id:failure/resync/18 @must @needs:config @cmd:wait
+    @id:failure/resync/18 @must @core @needs:config @cmd:wait
     Scenario: A replica saves its own RDB file at its save points
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -620,7 +620,7 @@ Feature: Nodes with outdated data
 
   Rule: A replica closes the link to a primary that has sent nothing for repl-timeout
 
-    @id:failure/resync/9 @must @needs:proxy @needs:config
+    @id:failure/resync/9 @must @core @needs:proxy @needs:config
     Scenario: A replica notices that its primary has stopped sending
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync

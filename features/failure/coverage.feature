@@ -5,7 +5,7 @@ Feature: Slots without a working owner
 
   Rule: With cluster-require-full-coverage yes, no key is served while any slot has no owner or a failed one
 
-    @id:failure/coverage/1 @must @needs:kill
+    @id:failure/coverage/1 @must @core @needs:kill
     Scenario: When a primary without replicas is killed, no slot is served
       Given a cluster of 3 primaries
       When node C is killed
@@ -15,7 +15,7 @@ Feature: Slots without a working owner
         | GET hello | error "CLUSTERDOWN The cluster is down" |
         | GET foo   | error "CLUSTERDOWN The cluster is down" |
 
-    @id:failure/coverage/2 @must @needs:kill @needs:restart
+    @id:failure/coverage/2 @must @core @needs:kill @needs:restart
     Scenario: When a killed primary without replicas has restarted, the cluster is up again
       Given a cluster of 3 primaries
       When node C is killed
@@ -26,7 +26,7 @@ Feature: Slots without a working owner
 
   Rule: With cluster-require-full-coverage no, slots with a working owner are served
 
-    @id:failure/coverage/3 @must @needs:kill @needs:config
+    @id:failure/coverage/3 @must @core @needs:kill @needs:config
     Scenario: With cluster-require-full-coverage no, the slots of running primaries are still served
       Given a cluster of 3 primaries where "cluster-require-full-coverage" is "no"
       When node C is killed
@@ -38,7 +38,7 @@ Feature: Slots without a working owner
         | GET foo     | error "MOVED 12182 <C.addr>" |
       Then nodes A, B report cluster_state "ok"
 
-    @id:failure/coverage/4 @must @needs:kill @needs:config
+    @id:failure/coverage/4 @must @core @needs:kill @needs:config
     Scenario: With cluster-allow-reads-when-down yes, reads are served while the cluster is down
       Given a cluster of 3 primaries where "cluster-allow-reads-when-down" is "yes"
       And key "hello" holds "world"

@@ -6,13 +6,13 @@ Feature: Failure detection
 
   Rule: All nodes mark a primary as failed when the majority of the primaries cannot reach it
 
-    @id:failure/detection/1 @must @needs:kill
+    @id:failure/detection/1 @must @core @needs:kill
     Scenario: A killed primary is marked as failed
       Given a cluster of 3 primaries
       When node C is killed
       Then within 5 node timeouts nodes A, B mark node C as "fail"
 
-    @id:failure/detection/2 @must @needs:kill
+    @id:failure/detection/2 @must @core @needs:kill
     Scenario: A killed replica is marked as failed, and the cluster stays up
       Given a cluster of 3 primaries with 1 replica each
       When node C1 is killed
@@ -20,7 +20,7 @@ Feature: Failure detection
       And every running node reports cluster_state "ok"
       And a value written under "foo" on node C can be read there
 
-    @id:failure/detection/3 @must @needs:kill @needs:restart
+    @id:failure/detection/3 @must @core @needs:kill @needs:restart
     Scenario: A killed replica that has restarted is no longer marked as failed
       Given a cluster of 3 primaries with 1 replica each
       When node C1 is killed
@@ -45,7 +45,7 @@ Feature: Failure detection
 
   Rule: A minority of the primaries cannot mark a node as failed
 
-    @id:failure/minority/1 @must @needs:kill
+    @id:failure/minority/1 @must @core @needs:kill
     Scenario: One primary of three cannot mark the other two as failed
       Given a cluster of 3 primaries with 1 replica each
       When nodes B, C are killed together
@@ -55,7 +55,7 @@ Feature: Failure detection
       And a client sends "SET hello 1" to node A
       And the reply is error "CLUSTERDOWN The cluster is down"
 
-    @id:failure/minority/2 @must @needs:kill @needs:config
+    @id:failure/minority/2 @must @core @needs:kill @needs:config
     Scenario: Two primaries of four cannot mark a third one as failed after the fourth has failed
       Failed primaries still count: two of four are not a majority, however long the others have been down.
 
@@ -77,7 +77,7 @@ Feature: Failure detection
       And nodes A, B, C report cluster_state "ok"
       And a value written under "foo" on node C can be read there
 
-    @id:failure/detection/12 @must @needs:kill
+    @id:failure/detection/12 @must @core @needs:kill
     Scenario: A single primary can mark its only replica as failed
       Given a cluster of 1 primary with 1 replica each
       When node A1 is killed
@@ -92,7 +92,7 @@ Feature: Failure detection
 
   Rule: Primaries without slots do not count
 
-    @id:failure/detection/7 @must @needs:kill
+    @id:failure/detection/7 @must @core @needs:kill
     Scenario: Primaries without slots cannot declare the only primary with slots failed
       Given a cluster of 1 primary and 2 nodes without slots
       When node A is killed

@@ -5,7 +5,7 @@ Feature: Failover
 
   Rule: A replica takes over the slots of its failed primary
 
-    @id:failure/failover/1 @must @needs:kill
+    @id:failure/failover/1 @must @core @needs:kill
     Scenario: A replica takes over from its killed primary, and accepts writes
       Given a cluster of 3 primaries with 1 replica each
       And key "foo" holds "before"
@@ -26,7 +26,7 @@ Feature: Failover
       When node A is killed
       Then within 8 node timeouts every running node names A1 as the owner of slot 866
 
-    @id:failure/failover/2 @must @needs:kill
+    @id:failure/failover/2 @must @core @needs:kill
     Scenario: After a failover, the other nodes redirect clients to the new primary
       Given a cluster of 3 primaries with 1 replica each
       When node C is killed
@@ -34,7 +34,7 @@ Feature: Failover
       And within 2 node timeouts "GET foo" sent to node B gives error "MOVED 12182 <C1.addr>"
       And CLUSTER SLOTS on node A names C1 first for slot 12182
 
-    @id:failure/failover/13 @must @needs:proxy @needs:kill @cmd:cluster-failover
+    @id:failure/failover/13 @must @core @needs:proxy @needs:kill @cmd:cluster-failover
     Scenario: A replica that has not synchronized with its new primary yet takes over if that fails too
       Given a cluster of 3 primaries with 2 replicas each
       And key "hello" holds "world"
@@ -46,14 +46,14 @@ Feature: Failover
       Then within 15 node timeouts every running node lists A2 as a primary
       And within 5 node timeouts "GET hello" sent to node A2 gives bulk "world"
 
-    @id:failure/failover/15 @must @needs:kill @cmd:cluster-addslots
+    @id:failure/failover/15 @must @core @needs:kill @cmd:cluster-addslots
     Scenario: The slots of a failed primary cannot be assigned with CLUSTER ADDSLOTS
       Given a cluster of 3 primaries
       When node C is killed
       Then within 5 node timeouts nodes A, B mark node C as "fail"
       And "CLUSTER ADDSLOTS 12182" sent to node A gives error "ERR Slot 12182 is already busy"
 
-    @id:failure/failover/14 @must @needs:proxy @needs:kill
+    @id:failure/failover/14 @must @core @needs:proxy @needs:kill
     Scenario: A replica takes over although another replica that has failed had more data
       Given a cluster of 3 primaries with 2 replicas each
       And key "hello" holds "old"
@@ -86,7 +86,7 @@ Feature: Failover
       Then within 10 node timeouts every node lists C as a replica of C1
       And within 15 node timeouts a read-only client of node C reads "after" from key "foo"
 
-    @id:failure/failover/5 @must @needs:pause
+    @id:failure/failover/5 @must @core @needs:pause
     Scenario: After a failover, a primary that only hung becomes a replica of the new primary
       Given a cluster of 3 primaries with 1 replica each
       When node C is paused
@@ -106,7 +106,7 @@ Feature: Failover
       And node C is killed
       Then within 8 node timeouts "GET foo" sent to node C1 gives bulk "kept"
 
-    @id:failure/failover/7 @must @needs:kill
+    @id:failure/failover/7 @must @core @needs:kill
     Scenario: One of two replicas takes over, and the other becomes a replica of the new primary
       If both request votes at the same moment, each may get one. Then they retry after 4 node timeouts and a new delay,
       so this takes up to 5 node timeouts longer than with a single replica.
@@ -142,7 +142,7 @@ Feature: Failover
       And within 3 node timeouts "GET foo" sent to node C2 gives bulk "kept"
       And within 3 node timeouts every running node reports cluster_state "ok"
 
-    @id:failure/failover/10 @must @needs:kill @needs:proxy
+    @id:failure/failover/10 @must @core @needs:kill @needs:proxy
     Scenario: Of two replicas the one with the newer data takes over
       Given a cluster of 3 primaries with 2 replicas each
       And every replica is in sync
@@ -154,7 +154,7 @@ Feature: Failover
       And each key is stored on node C2 with its value
       And node C1 has sent node A no auth-req
 
-    @id:failure/failover/11 @must @needs:kill @cmd:cluster-replicate
+    @id:failure/failover/11 @must @core @needs:kill @cmd:cluster-replicate
     Scenario: A replica does not take over from a failed primary without slots
       Given a cluster of 3 primaries and 2 nodes without slots
       When a client sends "CLUSTER REPLICATE <D.id>" to node E
@@ -168,7 +168,7 @@ Feature: Failover
 
   Rule: CLUSTER FAILOVER replaces a primary on request; a plain one loses no acknowledged write
 
-    @id:failure/manual/1 @must @cmd:cluster-failover
+    @id:failure/manual/1 @must @core @cmd:cluster-failover
     Scenario: After a manual failover, the old primary is a replica and no write is lost
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -186,7 +186,7 @@ Feature: Failover
       When a client sends "CLUSTER FAILOVER" to node A
       Then the reply is error "ERR You should send CLUSTER FAILOVER to a replica"
 
-    @id:failure/manual/3 @must @cmd:cluster-failover @needs:kill
+    @id:failure/manual/3 @must @core @cmd:cluster-failover @needs:kill
     Scenario: CLUSTER FAILOVER FORCE replaces a killed primary
       Given a cluster of 3 primaries with 1 replica each
       And key "foo" holds "before"
@@ -197,7 +197,7 @@ Feature: Failover
       And within 5 node timeouts every running node names C1 as the owner of slot 12182
       And "GET foo" sent to node C1 gives bulk "before"
 
-    @id:failure/manual/4 @must @cmd:cluster-failover @needs:kill
+    @id:failure/manual/4 @must @core @cmd:cluster-failover @needs:kill
     Scenario: CLUSTER FAILOVER TAKEOVER works without the majority of the primaries
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -207,7 +207,7 @@ Feature: Failover
       And within 5 node timeouts nodes A, A1, B1, C1 name C1 as the owner of slot 12182
       And node C1 has the greatest config epoch
 
-    @id:failure/manual/16 @must @needs:kill @cmd:cluster-failover
+    @id:failure/manual/16 @must @core @needs:kill @cmd:cluster-failover
     Scenario: CLUSTER FAILOVER TAKEOVER takes a config epoch greater than those of all known nodes
       The replica's primary has the least config epoch, and no other node is left to resolve a collision.
 
@@ -310,7 +310,7 @@ Feature: Failover
       Then the reply is simple "OK"
       And within 3 node timeouts every node names A1 as the owner of slot 0
 
-    @id:failure/manual/9 @must @cmd:cluster-failover
+    @id:failure/manual/9 @must @core @cmd:cluster-failover
     Scenario: After a manual failover, the old primary can take over with CLUSTER FAILOVER TAKEOVER
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -338,7 +338,7 @@ Feature: Failover
       And within 5 node timeouts "ROLE" sent to node A gives array [bulk "slave", bulk "<A1.ip>", integer <A1.port>, bulk "connected", anything]
       And within 5 node timeouts "ROLE" sent to node A1 gives array [bulk "master", anything, array [array [bulk "<A.ip>", bulk "<A.port>", anything]]]
 
-    @id:failure/manual/11 @must @needs:config @cmd:cluster-failover
+    @id:failure/manual/11 @must @core @needs:config @cmd:cluster-failover
     Scenario: CLUSTER FAILOVER works on a replica with cluster-replica-no-failover yes
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -363,7 +363,7 @@ Feature: Failover
       Then within 10 node timeouts every replica is in sync with its primary
       And every node lists A1 as a replica of A
 
-    @id:failure/manual/13 @must @slow @needs:proxy @needs:config @cmd:cluster-failover
+    @id:failure/manual/13 @must @core @slow @needs:proxy @needs:config @cmd:cluster-failover
     Scenario: CLUSTER FAILOVER FORCE works on a replica whose data is too old for an election
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -374,7 +374,7 @@ Feature: Failover
       When a client sends "CLUSTER FAILOVER FORCE" to node A1
       Then within 3 node timeouts every node lists A1 as a primary
 
-    @id:failure/manual/14 @must @needs:kill @cmd:cluster-failover
+    @id:failure/manual/14 @must @core @needs:kill @cmd:cluster-failover
     Scenario: CLUSTER FAILOVER FORCE has no effect without the majority of the primaries
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -385,7 +385,7 @@ Feature: Failover
 
   Rule: A replica needs the votes of the majority of the primaries
 
-    @id:failure/votes/1 @must @needs:kill @needs:pause
+    @id:failure/votes/1 @must @core @needs:kill @needs:pause
     Scenario: A replica that can only get one vote of three does not take over
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -406,7 +406,7 @@ Feature: Failover
       And within 3 node timeouts no two primaries that own slots have the same config epoch
       And within 3 node timeouts every running node reports cluster_state "ok"
 
-    @id:failure/votes/5 @must @needs:kill @needs:pause @needs:restart @cmd:cluster-failover
+    @id:failure/votes/5 @must @core @needs:kill @needs:pause @needs:restart @cmd:cluster-failover
     Scenario: A replica that has asked for votes still knows the epoch after a restart
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -427,7 +427,7 @@ Feature: Failover
       And node B is resumed
       And node C is resumed
 
-    @id:failure/votes/6 @must @needs:proxy @needs:kill
+    @id:failure/votes/6 @must @core @needs:proxy @needs:kill
     Scenario: A replica that got too few votes takes over with its next request
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -441,7 +441,7 @@ Feature: Failover
 
   Rule: A replica with cluster-replica-no-failover yes does not take over
 
-    @id:failure/votes/3 @must @needs:kill @needs:config
+    @id:failure/votes/3 @must @core @needs:kill @needs:config
     Scenario: With cluster-replica-no-failover yes, a replica does not take over
       Given a cluster of 3 primaries with 1 replica each where "cluster-replica-no-failover" is "yes"
       When node C is killed
@@ -466,7 +466,7 @@ Feature: Failover
 
   Rule: A replica that was disconnected from its primary for too long does not take over
 
-    @id:failure/validity/2 @must @slow @needs:kill @needs:config @needs:proxy
+    @id:failure/validity/2 @must @core @slow @needs:kill @needs:config @needs:proxy
     Scenario: A replica that was disconnected from its primary for a short time takes over
       The write counts as a sign of life. Without it, the last one can be ten seconds old.
 
@@ -479,7 +479,7 @@ Feature: Failover
       When node C is killed
       Then within 8 node timeouts nodes A, B, C1 name C1 as the owner of slot 12182
 
-    @id:failure/validity/1 @must @slow @needs:kill @needs:config @needs:proxy
+    @id:failure/validity/1 @must @core @slow @needs:kill @needs:config @needs:proxy
     Scenario: A replica that was disconnected for too long takes over only with validity factor 0
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync

@@ -247,7 +247,7 @@ Feature: A primary with replicas of different kinds
         | field             | value  |
         | repl_backlog_size | 200000 |
 
-    @id:failure/follower/13 @must @cmd:info
+    @id:failure/follower/13 @must @core @cmd:info
     Scenario: A node that never had a replica has no backlog
       Given 2 nodes that do not know each other
       Then INFO replication on node A says:

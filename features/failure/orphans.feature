@@ -16,7 +16,7 @@ Feature: Replica migration
       And a client sends "CLUSTER SETSLOT 5460 NODE <B.id>" to node A
       Then within 5 node timeouts every node lists A as a replica of B
 
-    @id:failure/emptied/2 @must @since:7.0 @needs:config @cmd:cluster-setslot
+    @id:failure/emptied/2 @must @core @since:7.0 @needs:config @cmd:cluster-setslot
     Scenario: With cluster-allow-replica-migration no, a primary without slots stays a primary
       Given a cluster of 3 primaries where "cluster-allow-replica-migration" is "no"
       And every node is told to delete slots 0-5459
@@ -36,7 +36,7 @@ Feature: Replica migration
       Then within 3 node timeouts every node names B as the owner of slot 5460
       And for 1 node timeout every node lists A as a primary
 
-    @id:failure/emptied/3 @must @needs:config @cmd:cluster-failover
+    @id:failure/emptied/3 @must @core @needs:config @cmd:cluster-failover
     Scenario: With cluster-allow-replica-migration no, a replaced primary still becomes a replica
       Given a cluster of 1 primary with 1 replica each where "cluster-allow-replica-migration" is "no"
       And every replica is in sync
@@ -45,7 +45,7 @@ Feature: Replica migration
 
   Rule: A primary that lost its replicas gets one from a primary with a spare one, unless replicas may not migrate
 
-    @id:failure/orphans/1 @must @slow @needs:kill @needs:config
+    @id:failure/orphans/1 @must @core @slow @needs:kill @needs:config
     Scenario: With cluster-allow-replica-migration no, no replica moves to a primary without replicas
       Given a cluster of 3 primaries with 2 replicas each where "cluster-allow-replica-migration" is "no"
       And every replica is in sync
@@ -63,7 +63,7 @@ Feature: Replica migration
       Then within 5 node timeouts nodes A, B mark nodes A1, A2 as "fail"
       And for 6 node timeouts "CLUSTER REPLICAS <A.id>" sent to node A gives array of 2
 
-    @id:failure/orphans/2 @must @slow @needs:kill
+    @id:failure/orphans/2 @must @core @slow @needs:kill
     Scenario: A spare replica moves to a primary that has lost its replicas
       Given a cluster of 2 primaries with 2 replicas each
       And every replica is in sync
@@ -75,7 +75,7 @@ Feature: Replica migration
       And "CLUSTER SAVECONFIG" sent to node B1 gives simple "OK"
       And "CLUSTER SAVECONFIG" sent to node B2 gives simple "OK"
 
-    @id:failure/orphans/7 @must @needs:pause @cmd:cluster-replicate
+    @id:failure/orphans/7 @must @core @needs:pause @cmd:cluster-replicate
     Scenario: No replica moves to a primary whose own replica fails for a short time
       Given a cluster of 2 primaries with 1 replica each and 1 node without slots
       And every replica is in sync
@@ -126,7 +126,7 @@ Feature: Replica migration
       And "CLUSTER SAVECONFIG" sent to node D gives simple "OK"
       And "CLUSTER SAVECONFIG" sent to node E gives simple "OK"
 
-    @id:failure/orphans/3 @must @slow @needs:kill @needs:config
+    @id:failure/orphans/3 @must @core @slow @needs:kill @needs:config
     Scenario: No replica moves away if fewer than cluster-migration-barrier replicas would remain
       B has three replicas and has to keep two, but one of the three has failed.
 
@@ -147,7 +147,7 @@ Feature: Replica migration
       And within 5 node timeouts node A1 marks node B1 as "fail"
       Then for 7 node timeouts node A1 lists A1 as a replica of A
 
-    @id:failure/orphans/4 @must @slow @needs:kill @needs:config @cmd:cluster-replicate
+    @id:failure/orphans/4 @must @core @slow @needs:kill @needs:config @cmd:cluster-replicate
     Scenario: No replica moves to a primary that has failed, has no slots or never had a replica
       B never had a replica, C has failed together with its replica, and G has lost its replica but owns no slots.
 
@@ -164,7 +164,7 @@ Feature: Replica migration
       Then within 5 node timeouts nodes A, B mark nodes C, F, H as "fail"
       And for 7 node timeouts "CLUSTER REPLICAS <A.id>" sent to node A gives array of 2
 
-    @id:failure/orphans/5 @must @slow @cmd:cluster-setslot
+    @id:failure/orphans/5 @must @core @slow @cmd:cluster-setslot
     Scenario: A spare replica moves to a new primary that has received a slot
       Given a cluster of 2 primaries with 2 replicas each and 1 node without slots
       And every replica is in sync
@@ -176,7 +176,7 @@ Feature: Replica migration
       And "CLUSTER SAVECONFIG" sent to node B1 gives simple "OK"
       And "CLUSTER SAVECONFIG" sent to node B2 gives simple "OK"
 
-    @id:failure/orphans/8 @must @slow @needs:kill @needs:proxy @cmd:cluster-replicate
+    @id:failure/orphans/8 @must @core @slow @needs:kill @needs:proxy @cmd:cluster-replicate
     Scenario: Of three spare replicas only one moves
       PONGs between the replicas are late, so that none of them learns in time that another one has moved.
 
@@ -192,7 +192,7 @@ Feature: Replica migration
       Then within 20 node timeouts "CLUSTER REPLICAS <B.id>" sent to node B gives array of 2
       And for 2 node timeouts "CLUSTER REPLICAS <B.id>" sent to node B gives array of 2
 
-    @id:failure/orphans/9 @must @slow @needs:kill @cmd:cluster-replicate
+    @id:failure/orphans/9 @must @core @slow @needs:kill @cmd:cluster-replicate
     Scenario: A spare replica moves to a primary that has taken over from a killed one
       Given a cluster of 3 primaries with 1 replica each and 1 node without slots
       And every replica is in sync

@@ -214,7 +214,7 @@ Feature: A replica that cannot apply what its primary sends
         | command     |
         | SET hello x |
 
-    @id:failure/held/10 @must @needs:config @cmd:save @cmd:cluster-replicate
+    @id:failure/held/10 @must @core @needs:config @cmd:save @cmd:cluster-replicate
     Scenario: SAVE on a replica succeeds although the replica is told to follow a primary meanwhile
       Given a cluster of 1 primary with 1 replica each
       And keys "{k}1", "{k}2", "{k}3" hold "x"

@@ -82,7 +82,7 @@ Feature: The link between a replica and its primary
       Then within 4 node timeouts the replica of puppet X has sent "PSYNC"
       And for 1 node timeout "PING" sent to node B gives an error that begins with "MASTERDOWN"
 
-    @id:failure/link/9 @must @needs:puppet @needs:config @cmd:cluster-replicate
+    @id:failure/link/9 @must @core @needs:puppet @needs:config @cmd:cluster-replicate
     Scenario: A replica logs in, and announces its own address
       Given a cluster of 1 primary and 1 node without slots
       And a puppet X joins
@@ -169,7 +169,7 @@ Feature: The link between a replica and its primary
         | master_replid2     | 1111111111111111111111111111111111111111 |
         | second_repl_offset | 1035                                     |
 
-    @id:failure/link/4 @must @needs:puppet @cmd:cluster-replicate @cmd:exec
+    @id:failure/link/4 @must @core @needs:puppet @cmd:cluster-replicate @cmd:exec
     Scenario: A replica whose link breaks within a transaction asks for the whole transaction again
       Given a cluster of 1 primary and 1 node without slots
       And a puppet X joins
@@ -205,7 +205,7 @@ Feature: The link between a replica and its primary
         | field              | value |
         | second_repl_offset | -1    |
 
-    @id:failure/link/5 @must @needs:puppet @cmd:cluster-replicate
+    @id:failure/link/5 @must @core @needs:puppet @cmd:cluster-replicate
     Scenario: A replica whose link breaks within a snapshot keeps its old keys, and asks for a snapshot again
       Given a cluster of 1 primary and 1 node without slots
       And a puppet X joins
@@ -356,7 +356,7 @@ Feature: The link between a replica and its primary
         | REPLCONF rdb-filter-only functions | simple "OK"                                        |
         | PSYNC ? -1                         | error "ERR Filtered replica requires EOF capability" |
 
-    @id:failure/link/15 @must @cmd:replconf @cmd:psync @cmd:info
+    @id:failure/link/15 @must @core @cmd:replconf @cmd:psync @cmd:info
     Scenario: INFO shows the address that a replica has announced
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -450,7 +450,7 @@ Feature: The link between a replica and its primary
         | field                                 | value       |
         | client_output_buffer_limit_disconnections | from 1 to 9 |
 
-    @id:failure/link/30 @must @since:7.0 @needs:config @cmd:config-set
+    @id:failure/link/30 @must @core @since:7.0 @needs:config @cmd:config-set
     Scenario: A primary keeps the data in its backlog when repl-backlog-size changes
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -460,7 +460,7 @@ Feature: The link between a replica and its primary
         | field                | value                 |
         | repl_backlog_histlen | from 20000 to 3000000 |
 
-    @id:failure/link/18 @must @since:7.0 @needs:config @cmd:cluster-replicate
+    @id:failure/link/18 @must @core @since:7.0 @needs:config @cmd:cluster-replicate
     Scenario: A primary does not wait for more replicas than repl-diskless-sync-max-replicas before it sends a snapshot
       Given a cluster of 1 primary and 1 node without slots
       And key "hello" holds "x"

@@ -6,7 +6,7 @@ Feature: Settings that change while the cluster runs
 
   Rule: A setting takes effect from the moment it is changed
 
-    @id:failure/settings/1 @must @needs:config @needs:kill
+    @id:failure/settings/1 @must @core @needs:config @needs:kill
     Scenario: A longer cluster-node-timeout takes effect on running nodes
       Given a cluster of 3 primaries
       And "cluster-node-timeout" is set to "60000" on every node
@@ -14,7 +14,7 @@ Feature: Settings that change while the cluster runs
       Then for 3 node timeouts nodes A, B do not suspect node C
       And nodes A, B report cluster_state "ok"
 
-    @id:failure/settings/2 @must @needs:config
+    @id:failure/settings/2 @must @core @needs:config
     Scenario: CONFIG SET can allow reads, and then writes, while a slot has no owner
       Given a cluster of 3 primaries
       When every node is told to delete slot 867
@@ -28,7 +28,7 @@ Feature: Settings that change while the cluster runs
       And "SET hello 1" sent to node A gives simple "OK"
       And nodes B, C report cluster_state "fail"
 
-    @id:failure/settings/3 @must @needs:config @needs:kill
+    @id:failure/settings/3 @must @core @needs:config @needs:kill
     Scenario: A replica takes over once cluster-replica-no-failover is set back to no
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -86,7 +86,7 @@ Feature: Settings that change while the cluster runs
         | connected_slaves | 1     |
       And "SET hello 1" sent to node A gives an error that begins with "NOREPLICAS"
 
-    @id:failure/settings/6 @must @needs:config
+    @id:failure/settings/6 @must @core @needs:config
     Scenario: A replica with min-replicas-to-write still accepts the writes of its primary
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -95,7 +95,7 @@ Feature: Settings that change while the cluster runs
       Then the reply is simple "OK"
       And within 2 node timeouts a read-only client of node A1 reads "1" from key "hello"
 
-    @id:failure/settings/5 @must @needs:config @needs:kill
+    @id:failure/settings/5 @must @core @needs:config @needs:kill
     Scenario: With replica-serve-stale-data no, a replica without its primary answers MASTERDOWN
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync

@@ -535,7 +535,7 @@ Feature: What outlives a restart, a snapshot and a new role
         | SET {k}2 x | simple "OK"                     |
         | DBSIZE     | integer 2                       |
 
-    @id:failure/survival/20 @must @since:7.0 @needs:config @needs:kill @needs:restart @cmd:config-set
+    @id:failure/survival/20 @must @core @since:7.0 @needs:config @needs:kill @needs:restart @cmd:config-set
     Scenario: Without CONFIG REWRITE, a killed node ignores the append-only file that it began, and loads its RDB file
       Given a cluster of 1 primary
       And key "{k}1" holds "x"

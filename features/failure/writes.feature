@@ -6,7 +6,7 @@ Feature: Acknowledged writes
 
   Rule: Clients can write again after a failover
 
-    @id:failure/writes/1 @must @needs:kill
+    @id:failure/writes/1 @must @core @needs:kill
     Scenario: After a primary is killed under reads and writes, clients can write every key again
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -19,7 +19,7 @@ Feature: Acknowledged writes
 
   Rule: Without a failover, no acknowledged write is lost
 
-    @id:failure/writes/2 @must @needs:pause
+    @id:failure/writes/2 @must @core @needs:pause
     Scenario: No acknowledged write is lost when a primary hangs for half a node timeout
       Given a cluster of 3 primaries
       And 3 clients write to and read from 30 keys, and retry after any error
@@ -44,7 +44,7 @@ Feature: Acknowledged writes
 
   Rule: In a manual failover, the primary accepts no write that its successor does not have
 
-    @id:failure/writes/4 @must @needs:proxy @cmd:cluster-failover
+    @id:failure/writes/4 @must @core @needs:proxy @cmd:cluster-failover
     Scenario: No acknowledged write is lost when the old primary learns late of a manual failover
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -205,7 +205,7 @@ Feature: Acknowledged writes
         | WAIT 1 1500 | integer 0   |
         | WAIT 1 9000 | integer 1   |
 
-    @id:failure/writes/9 @must @cmd:wait @cmd:exec
+    @id:failure/writes/9 @must @core @cmd:wait @cmd:exec
     Scenario: WAIT refuses invalid arguments, does not block in a transaction, and asks the replicas for their offset
       Replicas acknowledge once per second, and at once if the primary asks.
 

@@ -22,7 +22,7 @@ Feature: Invalid and unusual requests
         | A word that is longer than allowed     | *1\\r\\n$9999999999\\r\\n        | ERR Protocol error: invalid bulk length              |
         | Quotes that do not end                 | SET \\"hello 1\\r\\n             | ERR Protocol error: unbalanced quotes in request     |
 
-    @id:limits/request/2 @must
+    @id:limits/request/2 @must @core
     Scenario: An inline request that is too long gets an error and the connection is closed
       Given a cluster of 3 primaries
       When a client sends 70000 bytes "x" to node A
@@ -95,7 +95,7 @@ Feature: Invalid and unusual requests
 
   Rule: A client that presents itself as a replica cannot change anything
 
-    @id:limits/replica/1 @must @cmd:psync
+    @id:limits/replica/1 @must @core @cmd:psync
     Scenario: PSYNC with an invalid offset is refused
       Given a cluster of 3 primaries
       When a client sends "PSYNC ? abc" to node A

@@ -11,7 +11,7 @@ Feature: Open slots
 
   Rule: The source serves the keys that it has, and answers ASK for those that it does not have
 
-    @id:migration/ask/1 @must
+    @id:migration/ask/1 @must @core
     Scenario: The source serves keys that it has, and answers ASK for missing keys
       When a client sends to node A:
         | command          | reply                      |
@@ -22,7 +22,7 @@ Feature: Open slots
         | DEL {hello}none  | error "ASK 866 <B.addr>"   |
       Then the key count of node B is 0
 
-    @id:migration/ask/7 @must @cmd:readonly
+    @id:migration/ask/7 @must @core @cmd:readonly
     Scenario: The source answers ASK for missing keys after READONLY too
       When a client sends to node A:
         | command         | reply                    |
@@ -39,7 +39,7 @@ Feature: Open slots
         | EVAL "return redis.pcall('SET', '{hello}1', 'again').err and redis.call('DBSIZE')" 1 {hello}2 | integer 1 |
       Then the key count of node B is 1
 
-    @id:migration/ask/2 @must
+    @id:migration/ask/2 @must @core
     Scenario: The source answers ASK for an expired key
       When a client sends to node A:
         | command                | reply                    |
@@ -61,7 +61,7 @@ Feature: Open slots
         | keyspace_hits   | 1     |
         | keyspace_misses | 0     |
 
-    @id:migration/ask/3 @must
+    @id:migration/ask/3 @must @core
     Scenario: A node that is neither source nor target answers MOVED with the address of the source
       When a client sends to node C:
         | command         | reply                      |
@@ -77,7 +77,7 @@ Feature: Open slots
         | EVAL "return 1" 2 {hello}1 {hello}none                     | error "TRYAGAIN Multiple keys request during rehashing of slot"     |
         | BLPOP {hello}none 0                                        | error "ASK 866 <B.addr>"                                            |
 
-    @id:migration/ask/6 @must @cmd:multi
+    @id:migration/ask/6 @must @core @cmd:multi
     Scenario: ASK while queueing discards the transaction
       When a client sends to node A:
         | command                                                    | reply                                                               |
@@ -89,7 +89,7 @@ Feature: Open slots
 
   Rule: The target serves an importing slot only for the next command after ASKING
 
-    @id:migration/asking/1 @must @cmd:asking
+    @id:migration/asking/1 @must @core @cmd:asking
     Scenario: ASKING applies only to the next command
       When a client sends to node B:
         | command           | reply                      |
@@ -124,14 +124,14 @@ Feature: Open slots
         | ASKING                 | simple "OK"                |
         | MGET {hello}1 {hello}2 | array [bulk "x", bulk "y"] |
 
-    @id:migration/asking/12 @must @cmd:restore-asking
+    @id:migration/asking/12 @must @core @cmd:restore-asking
     Scenario: RESTORE-ASKING creates a key only on the node that imports the slot
       When a client sends the bytes "*4\r\n$14\r\nRESTORE-ASKING\r\n$5\r\nhello\r\n$1\r\n0\r\n$1\r\nx\r\n" to node C
       Then the answer is error "MOVED 866 <A.addr>"
       When a client sends the bytes "*4\r\n$14\r\nRESTORE-ASKING\r\n$5\r\nhello\r\n$1\r\n0\r\n$1\r\nx\r\n" to node B
       Then the answer is error "ERR DUMP payload version or checksum are wrong"
 
-    @id:migration/asking/2 @must @cmd:asking
+    @id:migration/asking/2 @must @core @cmd:asking
     Scenario: ASKING is used up by the next command, even if that command has no key
       When a client sends to node B:
         | command          | reply                      |
@@ -139,7 +139,7 @@ Feature: Open slots
         | PING             | simple "PONG"              |
         | GET {hello}none  | error "MOVED 866 <A.addr>" |
 
-    @id:migration/asking/3 @must @cmd:asking @cmd:multi
+    @id:migration/asking/3 @must @core @cmd:asking @cmd:multi
     Scenario: ASKING before MULTI applies until EXEC or DISCARD
       When a client sends to node B:
         | command          | reply                        |
@@ -219,7 +219,7 @@ Feature: Open slots
 
   Rule: A command with some keys at the source and others at the target gets TRYAGAIN
 
-    @id:migration/tryagain/1 @must @cmd:mget
+    @id:migration/tryagain/1 @must @core @cmd:mget
     Scenario: The source answers TRYAGAIN if it has only some keys of a command
       When a client sends to node A:
         | command                   | reply                                                           |
@@ -227,7 +227,7 @@ Feature: Open slots
         | MGET {hello}1 {hello}none | error "TRYAGAIN Multiple keys request during rehashing of slot" |
         | MGET {hello}x {hello}y    | error "ASK 866 <B.addr>"                                        |
 
-    @id:migration/tryagain/2 @must @cmd:asking @cmd:mset
+    @id:migration/tryagain/2 @must @core @cmd:asking @cmd:mset
     Scenario: The target answers TRYAGAIN if it does not have all keys of a command
       When a client sends to node B:
         | command                   | reply                                                           |
@@ -241,7 +241,7 @@ Feature: Open slots
         | MGET {hello}a {hello}b    | error "TRYAGAIN Multiple keys request during rehashing of slot" |
         | MGET {hello}a {hello}b    | error "MOVED 866 <A.addr>"                                      |
 
-    @id:migration/tryagain/3 @must @cmd:asking @cmd:mget
+    @id:migration/tryagain/3 @must @core @cmd:asking @cmd:mget
     Scenario: A command with the same missing key twice does not get TRYAGAIN
       When a client sends to node B:
         | command                       | reply              |
@@ -258,7 +258,7 @@ Feature: Open slots
       And CLUSTER NODES on node B shows slot 866 importing from A
       And CLUSTER NODES on node C shows no open slot
 
-    @id:migration/open/2 @must @cmd:cluster-setslot
+    @id:migration/open/2 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT STABLE on both sides ends the migration, and the source keeps its keys
       Then CLUSTER NODES on node A shows slot 866 migrating to B
       When a client sends "CLUSTER SETSLOT 866 STABLE" to node A
@@ -270,7 +270,7 @@ Feature: Open slots
       Then CLUSTER NODES on node A shows no open slot
       And CLUSTER NODES on node B shows no open slot
 
-    @id:migration/open/3 @must @cmd:cluster-setslot @cmd:cluster-nodes
+    @id:migration/open/3 @must @core @cmd:cluster-setslot @cmd:cluster-nodes
     Scenario: A node can have several migrating and importing slots at the same time
       When slot 0 is migrating from node A to node B
       And slot 16383 is migrating from node C to node A
@@ -282,7 +282,7 @@ Feature: Open slots
       And CLUSTER NODES on node C shows slot 16383 migrating to A
       And "GET {hello}none" sent to node A gives error "ASK 866 <B.addr>"
 
-    @id:migration/open/4 @must @cmd:cluster-setslot
+    @id:migration/open/4 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT MIGRATING can change the target of a migrating slot
       When a client sends to node A:
         | command                               | reply                    |
@@ -291,7 +291,7 @@ Feature: Open slots
         | GET {hello}none                       | error "ASK 866 <C.addr>" |
       Then CLUSTER NODES on node A shows slot 866 migrating to C
 
-    @id:migration/open/5 @must @cmd:cluster-setslot
+    @id:migration/open/5 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT NODE closes only the slot that it names
       When slot 0 is migrating from node A to node B
       And slot 0 is assigned to node B on every node

@@ -149,7 +149,7 @@ Feature: Blocked clients
       And a client sends "MIGRATE <B.ip> <B.port> hello 0 5000" to node A
       Then within 3 node timeouts the answer is an error that begins with "UNBLOCKED" or "ASK" or "NOGROUP"
 
-    @id:migration/blocked/12 @must @cmd:wait @cmd:cluster-failover
+    @id:migration/blocked/12 @must @core @cmd:wait @cmd:cluster-failover
     Scenario: A client blocked in WAIT gets an error when its node becomes a replica
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync

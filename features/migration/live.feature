@@ -4,7 +4,7 @@ Feature: Migrating slots while clients work
 
   Rule: Clients that follow redirections lose no acknowledged write while slots migrate
 
-    @id:migration/live/1 @must @cmd:migrate @cmd:cluster-setslot
+    @id:migration/live/1 @must @core @cmd:migrate @cmd:cluster-setslot
     Scenario: No acknowledged write is lost while slots migrate under reads and writes
       Given a cluster of 3 primaries
       And a cluster client writes 1500 keys of slots 0-400
@@ -18,7 +18,7 @@ Feature: Migrating slots while clients work
       And the keys of slots 0-400 are stored on node B and nowhere else
       And no node has an open slot
 
-    @id:migration/live/2 @must @cmd:migrate
+    @id:migration/live/2 @must @core @cmd:migrate
     Scenario: No key is lost when slots migrate to another node and back
       Given a cluster of 3 primaries
       And a cluster client writes 500 keys of slots 0-100
@@ -29,7 +29,7 @@ Feature: Migrating slots while clients work
 
   Rule: If a node is killed during a migration, every key is still on one of the two sides
 
-    @id:migration/kill/1 @must @needs:kill @needs:restart @cmd:migrate
+    @id:migration/kill/1 @must @core @needs:kill @needs:restart @cmd:migrate
     Scenario: If the target is killed, MIGRATE fails and the source keeps all keys
       Given a cluster of 3 primaries where "cluster-require-full-coverage" is "no"
       And 200 keys in slot 866 with values from 0 to 2000 bytes

@@ -77,7 +77,7 @@ Feature: MIGRATE
         | ASKING                                                                                                                        | simple "OK"                         |
         | PTTL {hello}4                                                                                                                 | integer from 1 to 100500            |
 
-    @id:migration/migrate/2 @must @cmd:migrate
+    @id:migration/migrate/2 @must @core @cmd:migrate
     Scenario: A migrated key keeps its time to live
       Given key "hello" holds "world" and expires in 1000 seconds
       And key "{hello}forever" holds "x"
@@ -123,7 +123,7 @@ Feature: MIGRATE
         | MIGRATE <B.ip> <B.port> {hello}2 0 -1 | simple "OK" |
       Then the key count of node B is 2
 
-    @id:migration/migrate/12 @must @cmd:migrate @cmd:cluster-setslot
+    @id:migration/migrate/12 @must @core @cmd:migrate @cmd:cluster-setslot
     Scenario: A migrated key can go back to the source before the slot has another owner
       Given key "hello" holds "world"
       And slot 866 is migrating from node A to node B
@@ -216,7 +216,7 @@ Feature: MIGRATE
         | MIGRATE <B.ip> <B.port> hello 0 5000 | simple "NOKEY" |
         | DEBUG SET-ACTIVE-EXPIRE 1            | simple "OK"    |
 
-    @id:migration/migrate/7 @must @cmd:migrate
+    @id:migration/migrate/7 @must @core @cmd:migrate
     Scenario: MIGRATE replaces an existing key at the target only with REPLACE
       Given key "hello" holds "world"
       And slot 866 is migrating from node A to node B
@@ -256,7 +256,7 @@ Feature: MIGRATE
         | MIGRATE <C.ip> <C.port> hello 0 5000         | error "MOVED 866 <A.addr>" |
         | MIGRATE <C.ip> <C.port> hello 0 5000 REPLACE | error "MOVED 866 <A.addr>" |
 
-    @id:migration/migrate/11 @must @cmd:migrate
+    @id:migration/migrate/11 @must @core @cmd:migrate
     Scenario: If the target refuses the database or the password, the source keeps the key
       Given key "hello" holds "world"
       And slot 866 is migrating from node A to node B
@@ -295,7 +295,7 @@ Feature: MIGRATE
       And slot 866 is migrating from node A to node B
       Then strings of every encoding that were dumped on node A and restored on node B are the same
 
-    @id:migration/dump/2 @must @cmd:restore
+    @id:migration/dump/2 @must @core @cmd:restore
     Scenario: RESTORE refuses a damaged payload
       When a client sends to node A:
         | command                       | reply                                                |

@@ -4,7 +4,7 @@ Feature: The source of a migration is replaced
 
   Rule: A MIGRATE that began before its node became a replica deletes nothing after that
 
-    @id:migration/replaced/1 @must @needs:puppet @cmd:migrate @cmd:cluster-failover
+    @id:migration/replaced/1 @must @core @needs:puppet @cmd:migrate @cmd:cluster-failover
     Scenario: A node is replaced during a MIGRATE, takes over again, and has the keys of its successor
       Puppets are the targets. The connection to Y is idle by then, and X has acknowledged one of two keys.
 
@@ -41,7 +41,7 @@ Feature: The source of a migration is replaced
 
   Rule: The new owner of a slot keeps the subscribers of its shard channels
 
-    @id:migration/replaced/3 @must @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
+    @id:migration/replaced/3 @must @core @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
     Scenario: A subscriber in a slot that has migrated stays subscribed when the next slot migrates
       Given a cluster of 2 primaries
       And slots 866-866 are moved from node A to node B

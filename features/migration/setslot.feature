@@ -4,7 +4,7 @@ Feature: SETSLOT
 
   Rule: Only the owner can set a slot to migrating, and only another primary can import it
 
-    @id:migration/setslot/1 @must @cmd:cluster-setslot
+    @id:migration/setslot/1 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT refuses invalid slots, nodes and actions
       Given a cluster of 3 primaries with 1 replica each
       When a client sends to node A:
@@ -30,7 +30,7 @@ Feature: SETSLOT
         | CLUSTER SETSLOT 9059 IMPORTING <40.letters> | error "ERR I don't know about node <40.letters>" |
       Then CLUSTER NODES on node A shows no open slot
 
-    @id:migration/setslot/2 @must @cmd:cluster-setslot
+    @id:migration/setslot/2 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT NODE is refused by an owner that still has keys of the slot
       Given a cluster of 3 primaries
       And key "hello" holds "1"
@@ -40,7 +40,7 @@ Feature: SETSLOT
 
   Rule: SETSLOT NODE at the target assigns it the slot with a new config epoch, and all nodes learn of it
 
-    @id:migration/setslot/3 @must @cmd:cluster-setslot
+    @id:migration/setslot/3 @must @core @cmd:cluster-setslot
     Scenario: After CLUSTER SETSLOT NODE at the target, every node knows the new owner of the slot
       Given a cluster of 3 primaries
       And slot 866 is migrating from node A to node B
@@ -50,7 +50,7 @@ Feature: SETSLOT
       And node B has the greatest config epoch
       And a key of slot 866 is served by node B, and every other node says MOVED to B
 
-    @id:migration/setslot/4 @must @cmd:cluster-setslot @cmd:migrate
+    @id:migration/setslot/4 @must @core @cmd:cluster-setslot @cmd:migrate
     Scenario: A slot with keys moves to another node with CLUSTER SETSLOT and MIGRATE
       Given a cluster of 3 primaries
       And keys "{hello}1", "{hello}2", "{hello}3" hold "x"
@@ -75,7 +75,7 @@ Feature: SETSLOT
       And a key of slot 0 is served by node C, and every other node says MOVED to C
       And a key of slot 16383 is served by node A, and every other node says MOVED to A
 
-    @id:migration/setslot/5 @must @cmd:cluster-setslot
+    @id:migration/setslot/5 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT NODE changes no config epoch on nodes that do not import the slot
       Given a cluster of 3 primaries
       And slot 866 is migrating from node A to node B
@@ -84,7 +84,7 @@ Feature: SETSLOT
       And every node gives node A config epoch 1
       And every node gives node C config epoch 3
 
-    @id:migration/setslot/6 @must @cmd:cluster-setslot @cmd:cluster-addslots
+    @id:migration/setslot/6 @must @core @cmd:cluster-setslot @cmd:cluster-addslots
     Scenario: CLUSTER ADDSLOTS closes an importing slot
       Given 2 nodes that do not know each other
       And node A meets node B
@@ -103,7 +103,7 @@ Feature: SETSLOT
       Then the reply is simple "OK"
       And CLUSTER NODES on node B shows no open slot
 
-    @id:migration/setslot/8 @must @cmd:cluster-setslot
+    @id:migration/setslot/8 @must @core @cmd:cluster-setslot
     Scenario: With CLUSTER SETSLOT NODE, a primary that loses its last slot becomes a replica
       The new owner has not claimed the slot yet, so the old one has to notice by itself.
 
@@ -114,7 +114,7 @@ Feature: SETSLOT
       Then the reply is simple "OK"
       And node D lists D as a replica of A
 
-    @id:migration/setslot/7 @must @cmd:cluster-setslot
+    @id:migration/setslot/7 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT NODE does not change a config epoch that is already the greatest
       Given a cluster of 3 primaries
       And slots 0-1 are migrating from node A to node B
@@ -156,7 +156,7 @@ Feature: SETSLOT
       Then within 2 node timeouts every node names B as the owner of slot 866
       And every node lists A as a primary
 
-    @id:migration/setslot/16 @must @since:7.0 @cmd:cluster-setslot
+    @id:migration/setslot/16 @must @core @since:7.0 @cmd:cluster-setslot
     Scenario: A slot cannot be assigned to a replica
       Given a cluster of 3 primaries with 1 replica each
       When a client sends "CLUSTER SETSLOT 866 NODE <B1.id>" to node A
@@ -190,7 +190,7 @@ Feature: SETSLOT
 
   Rule: SETSLOT NODE does not close an open slot while the source has keys of it
 
-    @id:migration/taken/1 @must @cmd:cluster-setslot
+    @id:migration/taken/1 @must @core @cmd:cluster-setslot
     Scenario: CLUSTER SETSLOT NODE does not close a migrating slot of which a key has moved
       Given a cluster of 3 primaries
       And keys "{hello}1", "{hello}2" hold "x"

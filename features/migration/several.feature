@@ -5,7 +5,7 @@ Feature: MIGRATE of several keys
 
   Rule: Of several keys, each one moves or stays independently, with its own value and time to live
 
-    @id:migration/several/1 @must @cmd:migrate
+    @id:migration/several/1 @must @core @cmd:migrate
     Scenario: MIGRATE of several keys skips missing keys and moves the others
       Given a cluster of 3 primaries
       And keys "{hello}1", "{hello}3", "{hello}5" hold "x"
@@ -24,7 +24,7 @@ Feature: MIGRATE of several keys
         | EXISTS {hello}5                  | integer 1                             |
         | CLUSTER COUNTKEYSINSLOT 866      | integer 3                             |
 
-    @id:migration/several/2 @must @cmd:migrate
+    @id:migration/several/2 @must @core @cmd:migrate
     Scenario: If the target already has the second of three keys, MIGRATE moves only the other two
       Given a cluster of 3 primaries
       And keys "{hello}1", "{hello}2", "{hello}3" hold "x"
@@ -47,7 +47,7 @@ Feature: MIGRATE of several keys
         | GET {hello}3                | bulk "x"      |
         | CLUSTER COUNTKEYSINSLOT 866 | integer 3     |
 
-    @id:migration/several/3 @must @cmd:migrate
+    @id:migration/several/3 @must @core @cmd:migrate
     Scenario: MIGRATE of several keys keeps the value and time to live of each key
       Given a cluster of 3 primaries
       And key "{hello}1" holds "one"
@@ -125,7 +125,7 @@ Feature: MIGRATE of several keys
         | ASKING       | simple "OK" |
         | GET {hello}1 | bulk "x"    |
 
-    @id:migration/again/1 @must @needs:kill @needs:restart @cmd:migrate
+    @id:migration/again/1 @must @core @needs:kill @needs:restart @cmd:migrate
     Scenario: MIGRATE works again after the target has restarted
       The source may have kept its connection to the target, and must not mistake a closed connection for a reply.
 
@@ -207,7 +207,7 @@ Feature: MIGRATE of several keys
       And the key count of node A is 0
       And the key count of node B is 1
 
-    @id:migration/frozen/2 @must @needs:proxy @cmd:migrate @cmd:exec
+    @id:migration/frozen/2 @must @core @needs:proxy @cmd:migrate @cmd:exec
     Scenario: EXEC waits if a key of the transaction is being migrated, and then gets ASK
       Given a cluster of 3 primaries
       And key "hello" holds "old"
@@ -274,7 +274,7 @@ Feature: MIGRATE of several keys
 
   Rule: An open slot is closed by SETSLOT, when its node becomes a replica, or when the other node is forgotten
 
-    @id:migration/closed/1 @must @cmd:cluster-failover @cmd:cluster-setslot
+    @id:migration/closed/1 @must @core @cmd:cluster-failover @cmd:cluster-setslot
     Scenario: A migrating slot is closed when the source becomes a replica
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -304,7 +304,7 @@ Feature: MIGRATE of several keys
       And CLUSTER NODES on node B shows no open slot
       And within 3 node timeouts node B names A as the owner of slot 866
 
-    @id:migration/closed/3 @must @needs:restart @cmd:cluster-setslot @cmd:cluster-forget
+    @id:migration/closed/3 @must @core @needs:restart @cmd:cluster-setslot @cmd:cluster-forget
     Scenario: A migrating slot is closed when the target is forgotten
       Given a cluster of 3 primaries and 1 node without slots
       And slot 866 is migrating from node A to node D

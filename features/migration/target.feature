@@ -11,7 +11,7 @@ Feature: The connection to the target of MIGRATE
 
   Rule: MIGRATE tries once more if its connection ends before the first key is acknowledged, and otherwise fails at once
 
-    @id:migration/target/1 @must @needs:puppet @cmd:migrate
+    @id:migration/target/1 @must @core @needs:puppet @cmd:migrate
     Scenario: MIGRATE sends a key again on a new connection
       Given puppet X closes the connection at a RESTORE
       When a client sends to node A:
@@ -49,7 +49,7 @@ Feature: The connection to the target of MIGRATE
         | command                                                                                | reply       |
         | MIGRATE 127.0.0.1 <X.port> "" 0 1000 KEYS {k}1 {k}2 {k}3 {k}4 {k}5 {k}6 {k}7 {k}8 {k}9 | simple "OK" |
 
-    @id:migration/target/5 @must @needs:puppet @cmd:migrate
+    @id:migration/target/5 @must @core @needs:puppet @cmd:migrate
     Scenario: Two clients migrate keys to the same target at the same time
       Given puppet X takes 100 ms for each of 2 RESTOREs
       When a client sends "MIGRATE 127.0.0.1 <X.port> {k}1 0 60000" to node A and waits
@@ -80,7 +80,7 @@ Feature: The connection to the target of MIGRATE
 
   Rule: A node continues to serve whatever the target of MIGRATE sends
 
-    @id:migration/target/7 @must @needs:puppet @cmd:migrate
+    @id:migration/target/7 @must @core @needs:puppet @cmd:migrate
     Scenario: The target sends an error after MIGRATE has ended
       Given puppet X answers a RESTORE with "+OK", and later sends "-ERR shutting down"
       When a client sends "MIGRATE 127.0.0.1 <X.port> {k}1 0 60000" to node A

@@ -222,7 +222,7 @@ Feature: Counters
 
   Rule: CLUSTER INFO counts slots by the state of their owners, and frames by type
 
-    @id:monitoring/slots/1 @must @needs:kill @cmd:cluster-info
+    @id:monitoring/slots/1 @must @core @needs:kill @cmd:cluster-info
     Scenario: CLUSTER INFO counts the slots of a failed primary as cluster_slots_fail
       Given a cluster of 3 primaries
       When node C is killed
@@ -249,7 +249,7 @@ Feature: Counters
         | cluster_slots_fail  | 0     |
       And "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 0
 
-    @id:monitoring/messages/1 @should @cmd:cluster-info
+    @id:monitoring/messages/1 @should @core @cmd:cluster-info
     Scenario: CLUSTER INFO counts the messages of the bus
       Given a cluster of 3 primaries
       Then within 3 node timeouts CLUSTER INFO on every node says:
@@ -269,7 +269,7 @@ Feature: Counters
         | field                            | value         |
         | cluster_stats_messages_pong_sent | from 0 to 100 |
 
-    @id:monitoring/messages/2 @should @since:7.0 @cmd:cluster-info @cmd:publish @cmd:spublish
+    @id:monitoring/messages/2 @should @core @since:7.0 @cmd:cluster-info @cmd:publish @cmd:spublish
     Scenario: CLUSTER INFO counts the frames of PUBLISH and SPUBLISH
       Given a cluster of 1 primary with 1 replica each
       And CLUSTER INFO on every node is noted

@@ -19,7 +19,7 @@ Feature: Commands with several keys
         | DEL {hello}b {hello}c {hello}d | integer 2                          |
         | UNLINK {hello}b                | integer 0                          |
 
-    @id:multikey/tags/2 @must @cmd:mget
+    @id:multikey/tags/2 @must @core @cmd:mget
     Scenario: A command with several keys in one slot of another node gets MOVED
       When a client sends "MGET {foo}a {foo}b" to node A
       Then the reply is error "MOVED 12182 <C.addr>"
@@ -58,12 +58,12 @@ Feature: Commands with several keys
         | SORT hello BY weight_*            | an error that begins with "ERR BY option of SORT denied in"       |
         | SORT hello GET name_*             | an error that begins with "ERR GET option of SORT denied in"      |
 
-    @id:multikey/crossslot/2 @must @cmd:mget
+    @id:multikey/crossslot/2 @must @core @cmd:mget
     Scenario: A command with the same key twice does not get CROSSSLOT
       When a client sends "MGET hello hello" to node A
       Then the reply is array [null, null]
 
-    @id:multikey/crossslot/3 @must
+    @id:multikey/crossslot/3 @must @core
     Scenario: A command gets CROSSSLOT even if only the last key is in another slot
       When a client sends to node A:
         | command                               | reply                                                         |
@@ -122,7 +122,7 @@ Feature: Commands with several keys
 
   Rule: A transaction runs on the node that has its keys, if all of them are in one slot
 
-    @id:multikey/multi/1 @must @cmd:multi @cmd:exec
+    @id:multikey/multi/1 @must @core @cmd:multi @cmd:exec
     Scenario: A transaction with keys of one hash tag is executed
       When a client sends to node A:
         | command          | reply                          |
@@ -131,7 +131,7 @@ Feature: Commands with several keys
         | INCR {hello}a    | simple "QUEUED"                |
         | EXEC             | array [simple "OK", integer 2] |
 
-    @id:multikey/multi/2 @must @cmd:multi @cmd:exec
+    @id:multikey/multi/2 @must @core @cmd:multi @cmd:exec
     Scenario: A redirection while queueing discards the transaction
       When a client sends to node A:
         | command          | reply                        |
@@ -141,7 +141,7 @@ Feature: Commands with several keys
         | EXEC             | error "EXECABORT Transaction discarded because of previous errors." |
         | GET {hello}a     | null                         |
 
-    @id:multikey/multi/3 @must @cmd:multi @cmd:exec
+    @id:multikey/multi/3 @must @core @cmd:multi @cmd:exec
     Scenario: A transaction with keys in two slots of one node gets CROSSSLOT
       When a client sends to node A:
         | command          | reply           |
@@ -203,7 +203,7 @@ Feature: Commands with several keys
         | EXEC         | null array |
         | GET {hello}2 | bulk "x"   |
 
-    @id:multikey/multi/7 @must @cmd:exec @cmd:cluster-setslot
+    @id:multikey/multi/7 @must @core @cmd:exec @cmd:cluster-setslot
     Scenario: EXEC gets MOVED if the slot has another owner since MULTI
       When another client sends to node A:
         | command     | reply           |
@@ -354,7 +354,7 @@ Feature: Commands with several keys
         | GET bar                          | null            |
         | DEBUG SET-ACTIVE-EXPIRE 1        | simple "OK"     |
 
-    @id:multikey/multi/11 @must @cmd:migrate @cmd:exec
+    @id:multikey/multi/11 @must @core @cmd:migrate @cmd:exec
     Scenario: EXEC gets ASK if a key of a migrating slot has moved to the target since MULTI
       Given keys "{hello}1", "{hello}2" hold "x"
       And slot 866 is migrating from node A to node B
@@ -368,7 +368,7 @@ Feature: Commands with several keys
         | EXEC    | error "ASK 866 <B.addr>"       |
         | EXEC    | error "ERR EXEC without MULTI" |
 
-    @id:multikey/multi/12 @must @cmd:readonly @cmd:exec @cmd:cluster-failover
+    @id:multikey/multi/12 @must @core @cmd:readonly @cmd:exec @cmd:cluster-failover
     Scenario: EXEC gets MOVED if the primary has become a replica since MULTI
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -383,7 +383,7 @@ Feature: Commands with several keys
       Then the reply is error "MOVED 866 <A1.addr>"
       And the key counts of all nodes are 0
 
-    @id:multikey/client/1 @must @cmd:multi @cmd:mset
+    @id:multikey/client/1 @must @core @cmd:multi @cmd:mset
     Scenario: A cluster client of go-redis runs a pipeline, a transaction and MSET
       Then go-redis's cluster client runs a pipeline over all nodes, a transaction with one tag and an MSET with one tag
 
@@ -492,7 +492,7 @@ Feature: Commands with several keys
         | GET {k}1 | simple "QUEUED" |
         | EXEC     | null array      |
 
-    @id:multikey/multi/13 @must @cmd:exec @cmd:cluster-delslots
+    @id:multikey/multi/13 @must @core @cmd:exec @cmd:cluster-delslots
     Scenario: EXEC gets CLUSTERDOWN if the cluster has gone down since MULTI
       When another client sends to node A:
         | command     | reply           |
@@ -754,7 +754,7 @@ Feature: Commands with several keys
       When a client sends "XADD hello 1-1 f v" to node A
       Then within 1 node timeout the answer is array [array [bulk "hello", array [array [bulk "1-1", array [bulk "f", bulk "v"]]]]]
 
-    @id:multikey/replica/3 @must @cmd:readonly @cmd:watch @cmd:exec
+    @id:multikey/replica/3 @must @core @cmd:readonly @cmd:watch @cmd:exec
     Scenario: A write on the primary stops a transaction on a replica that watches the key
       Given a cluster of 1 primary with 1 replica each
       And key "hello" holds "x"

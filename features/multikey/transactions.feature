@@ -5,7 +5,7 @@ Feature: Transactions and scripts on one node
 
   Rule: Queued commands and watched keys last until EXEC or DISCARD, and no longer
 
-    @id:multikey/state/1 @must @cmd:watch @cmd:multi @cmd:exec @cmd:discard
+    @id:multikey/state/1 @must @core @cmd:watch @cmd:multi @cmd:exec @cmd:discard
     Scenario: DISCARD and EXEC end a transaction and its watches, and another one can follow
       Given a cluster of 1 primary with 1 replica each
       When a client sends to node A:

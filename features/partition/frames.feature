@@ -7,7 +7,7 @@ Feature: Lost and late frames
 
   Rule: Any frame from a node shows that it is alive
 
-    @id:partition/frames/1 @must @needs:proxy
+    @id:partition/frames/1 @must @core @needs:proxy
     Scenario: A node whose PONGs are lost is not suspected while its PINGs arrive
       Given a cluster of 3 primaries
       When pong frames from node A to node B are lost
@@ -29,7 +29,7 @@ Feature: Lost and late frames
       When all frames from node A to every node take a quarter of a node timeout longer
       Then for 4 node timeouts every node does not suspect node A
 
-    @id:partition/frames/4 @must @needs:proxy
+    @id:partition/frames/4 @must @core @needs:proxy
     Scenario: A node whose frames are three node timeouts late is marked as failed
       Given a cluster of 3 primaries
       When all frames from node A to every node take 3 node timeouts longer
@@ -37,7 +37,7 @@ Feature: Lost and late frames
 
   Rule: Nodes understand each other whatever pieces their data arrives in
 
-    @id:partition/pieces/1 @must @needs:proxy @cmd:migrate
+    @id:partition/pieces/1 @must @core @needs:proxy @cmd:migrate
     Scenario: The bus, MIGRATE and replication work when data arrives in pieces of 97 bytes
       Given a cluster of 3 primaries with 1 replica each
       And 60 keys in slot 866 with values from 10 to 300 bytes
@@ -88,7 +88,7 @@ Feature: Lost and late frames
 
   Rule: A replica that does not get a majority tries again in a new epoch
 
-    @id:partition/frames/7 @must @needs:proxy @needs:kill
+    @id:partition/frames/7 @must @core @needs:proxy @needs:kill
     Scenario: A replica whose votes are lost takes over when the network works again
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -151,7 +151,7 @@ Feature: Lost and late frames
       Then within 1 node timeout node A1 has sent node A a mfstart
       And for 3 node timeouts node A1 lists A1 as a replica of A
 
-    @id:partition/frames/11 @must @needs:proxy
+    @id:partition/frames/11 @must @core @needs:proxy
     Scenario: CLUSTER FAILOVER FORCE works even if MFSTART is lost
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -161,7 +161,7 @@ Feature: Lost and late frames
       And every node lists nodes A, A1, B, C as connected
       And node A1 has sent node A no mfstart
 
-    @id:partition/frames/18 @must @needs:proxy @cmd:cluster-failover
+    @id:partition/frames/18 @must @core @needs:proxy @cmd:cluster-failover
     Scenario: CLUSTER FAILOVER works at the second attempt if MFSTART was lost at the first
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -173,7 +173,7 @@ Feature: Lost and late frames
       Then the reply is simple "OK"
       And within 2 node timeouts every node lists A1 as a primary
 
-    @id:partition/frames/16 @must @slow @needs:proxy @cmd:cluster-failover
+    @id:partition/frames/16 @must @core @slow @needs:proxy @cmd:cluster-failover
     Scenario: If the votes for a manual failover are lost, the primary accepts writes again, and the next one works
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -202,7 +202,7 @@ Feature: Lost and late frames
       And node A is restarted
       Then within 8 node timeouts every node lists A as a replica of A1
 
-    @id:partition/frames/19 @must @needs:proxy @cmd:cluster-failover
+    @id:partition/frames/19 @must @core @needs:proxy @cmd:cluster-failover
     Scenario: A new primary announces its slots without waiting for a PING
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -233,7 +233,7 @@ Feature: Lost and late frames
 
   Rule: Replicas follow the new primary, whichever node reports it first
 
-    @id:partition/frames/21 @must @needs:proxy @cmd:cluster-failover
+    @id:partition/frames/21 @must @core @needs:proxy @cmd:cluster-failover
     Scenario: A replica that learns of a failover from its old primary follows the new primary
       Given a cluster of 3 primaries with 2 replicas each
       And every replica is in sync
@@ -244,7 +244,7 @@ Feature: Lost and late frames
       When all network faults are removed
       Then within 4 node timeouts every node lists A2 as a replica of A1
 
-    @id:partition/frames/22 @must @needs:proxy @cmd:cluster-failover
+    @id:partition/frames/22 @must @core @needs:proxy @cmd:cluster-failover
     Scenario: A node that learns of a failover only from the old primary knows the new owner of the slots
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -277,7 +277,7 @@ Feature: Lost and late frames
 
   Rule: The new owner of an imported slot announces itself at once, without waiting for a PING
 
-    @id:partition/frames/20 @must @since:6.2 @needs:proxy @cmd:cluster-setslot
+    @id:partition/frames/20 @must @core @since:6.2 @needs:proxy @cmd:cluster-setslot
     Scenario: The new owner of an imported slot announces it without waiting for a PING
       Given a cluster of 3 primaries
       And slot 866 is migrating from node A to node B

@@ -6,7 +6,7 @@ Feature: Split networks
 
   Rule: Nodes that reach the majority of the primaries continue to serve; the others stop
 
-    @id:partition/split/1 @must @needs:proxy
+    @id:partition/split/1 @must @core @needs:proxy
     Scenario: A primary that is cut off stops serving, and its replica takes over
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -30,7 +30,7 @@ Feature: Split networks
       And within 8 node timeouts every node names A1 as the owner of slot 866
       And within 15 node timeouts the key count of node A is 1
 
-    @id:partition/split/3 @must @needs:proxy
+    @id:partition/split/3 @must @core @needs:proxy
     Scenario: A replica that is cut off together with its primary does not take over
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -61,7 +61,7 @@ Feature: Split networks
 
   Rule: A node that only one other node cannot reach is suspected by that one alone
 
-    @id:partition/split/5 @must @needs:proxy
+    @id:partition/split/5 @must @core @needs:proxy
     Scenario: Two primaries that cannot reach each other suspect each other, and the cluster stays up
       Given a cluster of 3 primaries
       When node A is cut off from node B
@@ -93,7 +93,7 @@ Feature: Split networks
       Then within 1 node timeout every node lists nodes A, B, C as connected
       And for 2 node timeouts every node does not suspect node A
 
-    @id:partition/split/8 @must @needs:proxy
+    @id:partition/split/8 @must @core @needs:proxy
     Scenario: A replica whose links to its primary break connects again and receives every write
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync

@@ -5,7 +5,7 @@ Feature: Fixed bugs of Pub/Sub
 
   Rule: A shard channel belongs to the slot of its name, and its messages stay within the shard
 
-    @id:pubsub/mended/1 @must @since:7.0 @needs:kill @cmd:spublish
+    @id:pubsub/mended/1 @must @core @since:7.0 @needs:kill @cmd:spublish
     Scenario: SPUBLISH works while a replica of the shard is down
       Given a cluster of 1 primary with 1 replica each
       When node A1 is killed

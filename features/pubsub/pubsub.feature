@@ -5,7 +5,7 @@ Feature: Publish and subscribe
 
   Rule: A message published on any node reaches the subscribers on all nodes
 
-    @id:pubsub/cluster/1 @must @cmd:publish @cmd:subscribe
+    @id:pubsub/cluster/1 @must @core @cmd:publish @cmd:subscribe
     Scenario: A message published on any node reaches the subscribers on all nodes
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to channel "news" on node B
@@ -306,7 +306,7 @@ Feature: Publish and subscribe
 
   Rule: A shard channel belongs to the slot of its name, and its messages stay within the shard
 
-    @id:pubsub/shard/1 @must @since:7.0 @cmd:spublish @cmd:ssubscribe
+    @id:pubsub/shard/1 @must @core @since:7.0 @cmd:spublish @cmd:ssubscribe
     Scenario: SPUBLISH reaches subscribers on the primary and on its replica
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to shard channel "hello" on node A
@@ -317,7 +317,7 @@ Feature: Publish and subscribe
       Then the reply is integer 1
       And within 2 node timeouts both subscribers receive "back" on channel "hello"
 
-    @id:pubsub/shard/2 @must @since:7.0 @cmd:spublish @cmd:ssubscribe
+    @id:pubsub/shard/2 @must @core @since:7.0 @cmd:spublish @cmd:ssubscribe
     Scenario: SSUBSCRIBE and SPUBLISH get MOVED from a node that does not own the slot
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -389,7 +389,7 @@ Feature: Publish and subscribe
       Then the reply is integer 0
       And for 1 node timeout no subscriber has received anything
 
-    @id:pubsub/shard/10 @must @since:7.0 @cmd:spublish @cmd:ssubscribe @cmd:cluster-setslot
+    @id:pubsub/shard/10 @must @core @since:7.0 @cmd:spublish @cmd:ssubscribe @cmd:cluster-setslot
     Scenario: The source serves the shard channels of a migrating slot
       Given a cluster of 3 primaries
       When a client subscribes to shard channel "hello" on node A
@@ -399,7 +399,7 @@ Feature: Publish and subscribe
       Then the reply is integer 2
       And within 2 node timeouts both subscribers receive "message" on channel "hello"
 
-    @id:pubsub/shard/11 @must @since:7.0 @needs:config @cmd:spublish
+    @id:pubsub/shard/11 @must @core @since:7.0 @needs:config @cmd:spublish
     Scenario: With cluster-allow-pubsubshard-when-down no, SPUBLISH gets CLUSTERDOWN
       Given a cluster of 3 primaries
       When every node is told to delete slot 867
@@ -408,7 +408,7 @@ Feature: Publish and subscribe
       When "cluster-allow-pubsubshard-when-down" is set to "no" on node A
       Then "SPUBLISH hello message" sent to node A gives error "CLUSTERDOWN The cluster is down"
 
-    @id:pubsub/shard/14 @must @since:7.0 @cmd:spublish @cmd:ssubscribe
+    @id:pubsub/shard/14 @must @core @since:7.0 @cmd:spublish @cmd:ssubscribe
     Scenario: SPUBLISH on a replica reaches the primary and the other replica, once each
       Given a cluster of 1 primary with 2 replicas each
       When a client subscribes to shard channel "hello" on node A
@@ -417,7 +417,7 @@ Feature: Publish and subscribe
       Then within 2 node timeouts both subscribers receive "message" on channel "hello"
       And for 1 node timeout no subscriber has received anything more
 
-    @id:pubsub/shard/16 @must @since:7.0 @needs:proxy @cmd:spublish
+    @id:pubsub/shard/16 @must @core @since:7.0 @needs:proxy @cmd:spublish
     Scenario: SPUBLISH sends nothing to the nodes of other shards
       Given a cluster of 3 primaries with 1 replica each
       When a client sends "SPUBLISH hello message" to node A
@@ -480,14 +480,14 @@ Feature: Publish and subscribe
       When the client sends the rest, "PING\r\n"
       Then the answer is simple "PONG"
 
-    @id:pubsub/shard/9 @must @since:7.0 @cmd:ssubscribe @cmd:cluster-reset
+    @id:pubsub/shard/9 @must @core @since:7.0 @cmd:ssubscribe @cmd:cluster-reset
     Scenario: Subscribers of a shard channel are unsubscribed when their node is reset
       Given a cluster of 3 primaries
       When a client subscribes to shard channel "hello" on node A
       And a client sends "CLUSTER RESET" to node A
       Then within 3 node timeouts the subscriber is unsubscribed from shard channel "hello"
 
-    @id:pubsub/shard/12 @must @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
+    @id:pubsub/shard/12 @must @core @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
     Scenario: Subscribers of a shard channel are unsubscribed when its slot moves to another shard
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to shard channel "hello" on node A
@@ -513,7 +513,7 @@ Feature: Publish and subscribe
       Then for 1 node timeout no subscriber has received anything
       And "SPUBLISH hello message" sent to node A gives integer 1
 
-    @id:pubsub/shard/15 @must @since:7.0 @cmd:ssubscribe @cmd:cluster-failover
+    @id:pubsub/shard/15 @must @core @since:7.0 @cmd:ssubscribe @cmd:cluster-failover
     Scenario: Subscribers of a shard channel are unsubscribed when their primary becomes a replica
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
@@ -676,7 +676,7 @@ Feature: Publish and subscribe
 
   Rule: Messages from unknown nodes are not delivered
 
-    @id:pubsub/stranger/1 @must @needs:puppet @cmd:subscribe
+    @id:pubsub/stranger/1 @must @core @needs:puppet @cmd:subscribe
     Scenario: A published message is delivered from a known node, but not from an unknown one
       Given a cluster of 3 primaries
       And a puppet X joins

@@ -34,7 +34,7 @@ Feature: CLUSTERDOWN
 
   Rule: With cluster-require-full-coverage no, the other slots are served
 
-    @id:redirection/clusterdown/2 @must @cmd:cluster-delslots @needs:config
+    @id:redirection/clusterdown/2 @must @core @cmd:cluster-delslots @needs:config
     Scenario: With cluster-require-full-coverage no, only the slot without an owner gets CLUSTERDOWN
       Given a cluster of 3 primaries where "cluster-require-full-coverage" is "no"
       When every node is told to delete slot 866
@@ -47,7 +47,7 @@ Feature: CLUSTERDOWN
 
   Rule: A slot without an owner is reported before any other error about the keys
 
-    @id:redirection/clusterdown/3 @must @cmd:mget @needs:config
+    @id:redirection/clusterdown/3 @must @core @cmd:mget @needs:config
     Scenario: A command whose first key is in a slot without an owner gets CLUSTERDOWN, not CROSSSLOT
       Given a cluster of 3 primaries where "cluster-require-full-coverage" is "no"
       When every node is told to delete slot 866

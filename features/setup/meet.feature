@@ -5,7 +5,7 @@ Feature: Joining nodes
 
   Rule: After a node was told to meet another, both list each other and all nodes that either of them knows
 
-    @id:setup/meet/1 @must @cmd:cluster-meet
+    @id:setup/meet/1 @must @core @cmd:cluster-meet
     Scenario: After CLUSTER MEET, both nodes list each other
       Given 2 nodes that do not know each other
       When a client sends "CLUSTER MEET <B.ip> <B.port> <B.busport>" to node A
@@ -13,7 +13,7 @@ Feature: Joining nodes
       And within 5 node timeouts node A lists nodes A, B as connected
       And within 5 node timeouts node B lists nodes A, B as connected
 
-    @id:setup/meet/2 @must @cmd:cluster-meet
+    @id:setup/meet/2 @must @core @cmd:cluster-meet
     Scenario: Nodes that have not met each other learn of each other by gossip
       Given 3 nodes that do not know each other
       When node B meets node A
@@ -21,7 +21,7 @@ Feature: Joining nodes
       And node C meets node A
       Then within 5 node timeouts every node lists nodes A, B, C as connected
 
-    @id:setup/meet/10 @must @cmd:cluster-meet
+    @id:setup/meet/10 @must @core @cmd:cluster-meet
     Scenario: A node that is told to meet two others at once adds both
       Given 3 nodes that do not know each other
       When a client sends to node A in one pipeline:
@@ -53,7 +53,7 @@ Feature: Joining nodes
       When node A meets node B
       Then within 5 node timeouts node B lists node A as connected
 
-    @id:setup/meet/3 @must @cmd:cluster-meet
+    @id:setup/meet/3 @must @core @cmd:cluster-meet
     Scenario: CLUSTER MEET refuses an invalid address
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -63,7 +63,7 @@ Feature: Joining nodes
         | CLUSTER MEET 127.0.0.1          | error "ERR wrong number of arguments for 'cluster\|meet' command" |
       Then node A knows only itself
 
-    @id:setup/meet/9 @must @cmd:cluster-meet
+    @id:setup/meet/9 @must @core @cmd:cluster-meet
     Scenario: CLUSTER MEET refuses a port whose bus port would be too great
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -82,7 +82,7 @@ Feature: Joining nodes
         | CLUSTER MEET 127.0.0.1 55535 | simple "OK"                     |
       Then within 5 node timeouts node A knows only itself
 
-    @id:setup/meet/4 @must @cmd:cluster-meet
+    @id:setup/meet/4 @must @core @cmd:cluster-meet
     Scenario: CLUSTER MEET with an address where no node listens adds no node permanently
       Given 1 node that does not know any other
       When a client sends to node A in one pipeline:
@@ -125,7 +125,7 @@ Feature: Joining nodes
 
   Rule: The bus of a node can have any port, which the node announces
 
-    @id:setup/meet/8 @must @since:7.0 @needs:bus-port @needs:restart @cmd:cluster-meet
+    @id:setup/meet/8 @must @core @since:7.0 @needs:bus-port @needs:restart @cmd:cluster-meet
     Scenario: Nodes with other bus ports than the default join, and find each other after a restart
       Given 3 nodes that do not know each other
       When a client sends "CLUSTER MEET <B.ip> <B.port> <B.busport>" to node A
@@ -148,7 +148,7 @@ Feature: Joining nodes
 
   Rule: A node has a unique id of 40 hexadecimal digits, which it keeps for its whole life
 
-    @id:setup/id/1 @must @harmless @cmd:cluster-myid
+    @id:setup/id/1 @must @core @harmless @cmd:cluster-myid
     Scenario: Every node has a unique id of 40 hexadecimal digits
       Given a cluster of 3 primaries with 1 replica each
       Then CLUSTER MYID on every node gives 40 lower-case hexadecimal digits
@@ -171,7 +171,7 @@ Feature: Joining nodes
       Then nodes A, B, C, A1, B1 do not list node C1
       And for 2 node timeouts nodes A, B, C, A1, B1 do not list node C1
 
-    @id:setup/forget/2 @must @cmd:cluster-forget
+    @id:setup/forget/2 @must @core @cmd:cluster-forget
     Scenario: CLUSTER FORGET refuses the node's own id and unknown ids
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -181,13 +181,13 @@ Feature: Joining nodes
         | CLUSTER FORGET 0123456789012345678901234567890123456789 | error "ERR Unknown node 0123456789012345678901234567890123456789" |
       Then every node lists nodes A, B, C as connected
 
-    @id:setup/forget/3 @must @cmd:cluster-forget
+    @id:setup/forget/3 @must @core @cmd:cluster-forget
     Scenario: CLUSTER FORGET on a replica refuses the id of its primary
       Given a cluster of 3 primaries with 1 replica each
       When a client sends "CLUSTER FORGET <A.id>" to node A1
       Then the reply is error "ERR Can't forget my master!"
 
-    @id:setup/forget/4 @must @cmd:cluster-forget @cmd:cluster-meet
+    @id:setup/forget/4 @must @core @cmd:cluster-forget @cmd:cluster-meet
     Scenario: Nodes that have forgotten each other can join again with CLUSTER MEET
       Given 2 nodes that do not know each other
       And node A meets node B
@@ -198,7 +198,7 @@ Feature: Joining nodes
       When node A meets node B
       Then within 5 node timeouts every node lists nodes A, B as connected
 
-    @id:setup/forget/12 @must @cmd:cluster-forget @cmd:cluster-meet
+    @id:setup/forget/12 @must @core @cmd:cluster-forget @cmd:cluster-meet
     Scenario: A node that was forgotten and has joined again can be forgotten again
       Given 2 nodes that do not know each other
       And node A meets node B
@@ -226,14 +226,14 @@ Feature: Joining nodes
       When a client sends "CLUSTER FORGET <D.id>" to node A
       Then within 5 node timeouts nodes B, C do not list node D
 
-    @id:setup/forget/6 @must @cmd:cluster-forget
+    @id:setup/forget/6 @must @core @cmd:cluster-forget
     Scenario: After CLUSTER FORGET of a primary, its slots have no owner
       Given a cluster of 3 primaries with 1 replica each
       When a client sends "CLUSTER FORGET <C.id>" to node A
       Then the reply is simple "OK"
       And "GET foo" sent to node A gives error "CLUSTERDOWN Hash slot not served"
 
-    @id:setup/forget/11 @must @cmd:cluster-forget
+    @id:setup/forget/11 @must @core @cmd:cluster-forget
     Scenario: After CLUSTER FORGET of a primary with slots, the cluster is down for the node
       Given a cluster of 3 primaries
       When a client sends "CLUSTER FORGET <C.id>" to node A
@@ -247,7 +247,7 @@ Feature: Joining nodes
       Then the reply is simple "OK"
       And for 2 node timeouts node A1 lists A1 as a replica of A
 
-    @id:setup/forget/10 @must @since:7.2 @needs:puppet @cmd:cluster-forget
+    @id:setup/forget/10 @must @core @since:7.2 @needs:puppet @cmd:cluster-forget
     Scenario: A forgotten node is not added again by gossip from a node that still lists it
       Given a cluster of 3 primaries and 1 node without slots
       And a puppet X joins
@@ -256,7 +256,7 @@ Feature: Joining nodes
       Then within 5 node timeouts nodes A, B, C do not list node D
       And for 2 node timeouts nodes A, B, C do not list node D
 
-    @id:setup/forget/8 @must @cmd:cluster-forget @cmd:cluster-replicas
+    @id:setup/forget/8 @must @core @cmd:cluster-forget @cmd:cluster-replicas
     Scenario: After CLUSTER FORGET of a replica, its primary has no replica
       Given a cluster of 3 primaries with 1 replica each
       When a client sends "CLUSTER FORGET <A1.id>" to node A

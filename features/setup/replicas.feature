@@ -14,7 +14,7 @@ Feature: Replicas
       And within 5 node timeouts every node lists D as a replica of A
       And within 10 node timeouts a read-only client of node D reads "world" from key "hello"
 
-    @id:setup/replicate/2 @must @cmd:cluster-replicate
+    @id:setup/replicate/2 @must @core @cmd:cluster-replicate
     Scenario: A primary that owns slots refuses CLUSTER REPLICATE
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -25,7 +25,7 @@ Feature: Replicas
         | CLUSTER REPLICATE 0123456789012345678901234567890123456789 | error "ERR Unknown node 0123456789012345678901234567890123456789" |
       Then every node lists A as a primary
 
-    @id:setup/replicate/3 @must @cmd:cluster-replicate
+    @id:setup/replicate/3 @must @core @cmd:cluster-replicate
     Scenario: CLUSTER REPLICATE refuses the id of a replica
       Given a cluster of 3 primaries with 1 replica each
       When a client sends "CLUSTER REPLICATE <A1.id>" to node B1
@@ -37,7 +37,7 @@ Feature: Replicas
       When a client sends "SET hello again" to node A
       Then within 2 node timeouts a read-only client of node A1 reads "again" from key "hello"
 
-    @id:setup/replicate/5 @must @cmd:cluster-replicate
+    @id:setup/replicate/5 @must @core @cmd:cluster-replicate
     Scenario: CLUSTER REPLICATE moves a replica to another primary, and replaces its data
       Given a cluster of 3 primaries with 1 replica each
       And keys "{hello}1", "{hello}2", "world" hold "x"
@@ -48,7 +48,7 @@ Feature: Replicas
       And within 15 node timeouts a read-only client of node A1 reads "x" from key "world"
       And the key count of node A1 is 1
 
-    @id:setup/replicate/6 @must @cmd:cluster-replicate
+    @id:setup/replicate/6 @must @core @cmd:cluster-replicate
     Scenario: A primary without slots that has keys refuses CLUSTER REPLICATE
       Given a cluster of 3 primaries and 1 node without slots
       And slot 866 is migrating from node A to node D

@@ -4,7 +4,7 @@ Feature: Resetting nodes, and setting epochs by hand
 
   Rule: A node that is reset forgets the others and its slots, and after a hard reset it has a new id
 
-    @id:setup/reset/1 @must @cmd:cluster-reset
+    @id:setup/reset/1 @must @core @cmd:cluster-reset
     Scenario: After a soft reset, a node keeps its id and epochs and knows only itself
       Given a cluster of 3 primaries and 1 node without slots
       When a client sends "CLUSTER RESET" to node D
@@ -18,7 +18,7 @@ Feature: Resetting nodes, and setting epochs by hand
         | cluster_current_epoch  | 4     |
       And nodes A, B, C report cluster_state "ok"
 
-    @id:setup/reset/2 @must @cmd:cluster-reset
+    @id:setup/reset/2 @must @core @cmd:cluster-reset
     Scenario: After a hard reset, a node has a new id, no slots and epoch 0
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -45,7 +45,7 @@ Feature: Resetting nodes, and setting epochs by hand
         | GET hello             | bulk "world"             |
       Then every node lists nodes A, B, C as connected
 
-    @id:setup/reset/4 @must @cmd:cluster-reset
+    @id:setup/reset/4 @must @core @cmd:cluster-reset
     Scenario: After a hard reset, a replica is an empty primary
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "world"
@@ -71,7 +71,7 @@ Feature: Resetting nodes, and setting epochs by hand
       And "GET hello" sent to node A1 gives error "CLUSTERDOWN Hash slot not served"
       And node A1 knows only itself
 
-    @id:setup/reset/6 @must @since:7.2 @cmd:cluster-reset @cmd:cluster-forget
+    @id:setup/reset/6 @must @core @since:7.2 @cmd:cluster-reset @cmd:cluster-forget
     Scenario: After CLUSTER RESET, a node accepts nodes again that it was told to forget
       Given 3 nodes that do not know each other
       And node A meets node B
@@ -84,7 +84,7 @@ Feature: Resetting nodes, and setting epochs by hand
       And node A meets node B
       Then within 5 node timeouts every node lists nodes A, B, C as connected
 
-    @id:setup/reset/7 @must @cmd:cluster-reset
+    @id:setup/reset/7 @must @core @cmd:cluster-reset
     Scenario: A cluster of one node is down after CLUSTER RESET
       Given a node that serves every slot
       When a client sends "CLUSTER RESET" to node A
@@ -92,7 +92,7 @@ Feature: Resetting nodes, and setting epochs by hand
 
   Rule: SET-CONFIG-EPOCH works once, on a node that does not know any other
 
-    @id:setup/epoch/2 @must @cmd:cluster-set-config-epoch
+    @id:setup/epoch/2 @must @core @cmd:cluster-set-config-epoch
     Scenario: CLUSTER SET-CONFIG-EPOCH works only once, and refuses invalid epochs
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -106,7 +106,7 @@ Feature: Resetting nodes, and setting epochs by hand
         | cluster_my_epoch      | 5     |
         | cluster_current_epoch | 5     |
 
-    @id:setup/epoch/5 @must @cmd:cluster-set-config-epoch
+    @id:setup/epoch/5 @must @core @cmd:cluster-set-config-epoch
     Scenario: A node accepts CLUSTER SET-CONFIG-EPOCH 0, and another epoch after it
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -120,7 +120,7 @@ Feature: Resetting nodes, and setting epochs by hand
       When a client sends "CLUSTER SET-CONFIG-EPOCH 9" to node A
       Then the reply is error "ERR The user can assign a config epoch only when the node does not know any other node."
 
-    @id:setup/epoch/4 @must @cmd:cluster-bumpepoch
+    @id:setup/epoch/4 @must @core @cmd:cluster-bumpepoch
     Scenario: CLUSTER BUMPEPOCH gives the node the greatest config epoch, and does not change it again
       Given a cluster of 3 primaries
       When a client sends "CLUSTER BUMPEPOCH" to node A
@@ -141,7 +141,7 @@ Feature: Resetting nodes, and setting epochs by hand
 
   Rule: FLUSHSLOTS removes all slots from a node without keys
 
-    @id:setup/flushslots/1 @must @cmd:cluster-flushslots
+    @id:setup/flushslots/1 @must @core @cmd:cluster-flushslots
     Scenario: CLUSTER FLUSHSLOTS is refused while the node has keys, and then removes all slots
       Given a cluster of 3 primaries
       And key "hello" holds "world"
@@ -153,7 +153,7 @@ Feature: Resetting nodes, and setting epochs by hand
         | GET hello          | error "CLUSTERDOWN Hash slot not served"                        |
       Then within 1 node timeout node A reports cluster_state "fail"
 
-    @id:setup/reset/8 @must @cmd:cluster-reset @cmd:cluster-delslots
+    @id:setup/reset/8 @must @core @cmd:cluster-reset @cmd:cluster-delslots
     Scenario: A primary with keys refuses CLUSTER RESET even if it has no slots
       Given a node that serves every slot
       And key "hello" holds "world"

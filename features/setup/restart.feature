@@ -15,7 +15,7 @@ Feature: What a node remembers after a restart
       And node B is restarted
       Then within 10 node timeouts every node reports cluster_state "ok"
 
-    @id:setup/restart/18 @must @needs:nodes-conf-edit @needs:kill @needs:restart
+    @id:setup/restart/18 @must @core @needs:nodes-conf-edit @needs:kill @needs:restart
     Scenario: A node that restarts at a new IP address announces the new one
       Given a cluster of 3 primaries
       When node A is killed
@@ -24,7 +24,7 @@ Feature: What a node remembers after a restart
       Then within 10 node timeouts every node reports cluster_state "ok"
       And for 2 node timeouts "GET hello" sent to node B gives error "MOVED 866 <A.addr>"
 
-    @id:setup/restart/1 @must @needs:restart
+    @id:setup/restart/1 @must @core @needs:restart
     Scenario: After a restart of all nodes, ids, roles and slots are the same as before
       Given a cluster of 3 primaries with 1 replica each
       When every node is restarted
@@ -34,7 +34,7 @@ Feature: What a node remembers after a restart
       And every node assigns slots 0-5460 to A, 5461-10922 to B, 10923-16383 to C
       And every node lists A1 as a replica of A
 
-    @id:setup/restart/2 @must @needs:kill @needs:restart
+    @id:setup/restart/2 @must @core @needs:kill @needs:restart
     Scenario: A killed primary without replicas owns its slots again after a restart
       Given a cluster of 3 primaries
       When node B is killed
@@ -60,7 +60,7 @@ Feature: What a node remembers after a restart
       And a key of slot 16382 is served by node A, and every other node says MOVED to A
       And a key of slot 16383 is served by node B, and every other node says MOVED to B
 
-    @id:setup/restart/3 @must @needs:kill @needs:restart @cmd:cluster-setslot
+    @id:setup/restart/3 @must @core @needs:kill @needs:restart @cmd:cluster-setslot
     Scenario: A migrating slot is still migrating after a restart
       Given a cluster of 3 primaries
       And slot 866 is migrating from node A to node B
@@ -70,7 +70,7 @@ Feature: What a node remembers after a restart
       Then within 5 node timeouts CLUSTER NODES on node A shows slot 866 migrating to B
       And CLUSTER NODES on node A shows slot 867 migrating to C
 
-    @id:setup/restart/4 @must @needs:kill @needs:restart @cmd:cluster-bumpepoch
+    @id:setup/restart/4 @must @core @needs:kill @needs:restart @cmd:cluster-bumpepoch
     Scenario: A config epoch from CLUSTER BUMPEPOCH is kept after a restart
       Given a cluster of 3 primaries
       When a client sends "CLUSTER BUMPEPOCH" to node A
@@ -99,7 +99,7 @@ Feature: What a node remembers after a restart
       And node A is restarted
       Then for 2 node timeouts node A does not list node D
 
-    @id:setup/restart/7 @must @needs:kill @needs:restart
+    @id:setup/restart/7 @must @core @needs:kill @needs:restart
     Scenario: A restarted replica follows the same primary and receives the writes it has missed
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -109,7 +109,7 @@ Feature: What a node remembers after a restart
       Then node A1 lists A1 as a replica of A
       And within 15 node timeouts a read-only client of node A1 reads "meanwhile" from key "hello"
 
-    @id:setup/restart/8 @must @needs:proxy @needs:restart
+    @id:setup/restart/8 @must @core @needs:proxy @needs:restart
     Scenario: After a restart of all nodes, nodes with other bus ports than the default reconnect
       The proxy in front of each node has another bus port, so a node that assumes the default cannot reach the others.
 
@@ -134,7 +134,7 @@ Feature: What a node remembers after a restart
 
   Rule: A node remembers what it has answered with OK, even if it is killed right afterwards
 
-    @id:setup/restart/10 @must @needs:kill @needs:restart @cmd:cluster-replicate
+    @id:setup/restart/10 @must @core @needs:kill @needs:restart @cmd:cluster-replicate
     Scenario: A node that is killed right after CLUSTER REPLICATE restarts as a replica
       Given a cluster of 3 primaries and 1 node without slots
       When a client sends "CLUSTER REPLICATE <A.id>" to node D
@@ -142,7 +142,7 @@ Feature: What a node remembers after a restart
       And node D is restarted
       Then node D lists D as a replica of A
 
-    @id:setup/restart/11 @must @needs:kill @needs:restart @cmd:cluster-failover
+    @id:setup/restart/11 @must @core @needs:kill @needs:restart @cmd:cluster-failover
     Scenario: A replica that is killed right after CLUSTER FAILOVER TAKEOVER restarts as a primary
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
@@ -153,7 +153,7 @@ Feature: What a node remembers after a restart
       And node A1 names A1 as the owner of slot 866
       And within 10 node timeouts every node names A1 as the owner of slot 866
 
-    @id:setup/restart/12 @must @needs:kill @needs:restart @cmd:cluster-bumpepoch @cmd:cluster-failover
+    @id:setup/restart/12 @must @core @needs:kill @needs:restart @cmd:cluster-bumpepoch @cmd:cluster-failover
     Scenario: A replica that has restarted takes over with a new config epoch
       In nodes.conf, the line of a replica has the config epoch of its primary, here the greatest one. No other node is
       left to resolve a collision.
@@ -205,7 +205,7 @@ Feature: What a node remembers after a restart
       And node B is restarted
       Then CLUSTER NODES on node B gives node A the address bulk "<A.ip>:<A.port>@<A.busport>"
 
-    @id:setup/restart/13 @must @since:7.2 @needs:restart @cmd:cluster-myshardid
+    @id:setup/restart/13 @must @core @since:7.2 @needs:restart @cmd:cluster-myshardid
     Scenario: After a restart, a node has the same shard id as before
       Given a cluster of 3 primaries with 1 replica each
       Then within 3 node timeouts nodes A, A1 are in the same shard
@@ -215,12 +215,12 @@ Feature: What a node remembers after a restart
 
   Rule: nodes.conf has a line for every node, and the epochs
 
-    @id:setup/nodesconf/1 @must @needs:nodes-conf
+    @id:setup/nodesconf/1 @must @core @needs:nodes-conf
     Scenario: nodes.conf has a line for every node and the epochs
       Given a cluster of 3 primaries with 1 replica each
       Then nodes.conf of every node names all 6 nodes, marks one as "myself" and ends with currentEpoch and lastVoteEpoch
 
-    @id:setup/nodesconf/5 @must @needs:nodes-conf @cmd:cluster-meet @cmd:cluster-saveconfig
+    @id:setup/nodesconf/5 @must @core @needs:nodes-conf @cmd:cluster-meet @cmd:cluster-saveconfig
     Scenario: nodes.conf omits a node that has not answered CLUSTER MEET yet
       Given 1 node that does not know any other
       When a client sends to node A in one pipeline:
@@ -229,7 +229,7 @@ Feature: What a node remembers after a restart
         | CLUSTER SAVECONFIG                   | simple "OK" |
       Then nodes.conf of node A names all 1 nodes, marks one as "myself" and ends with currentEpoch and lastVoteEpoch
 
-    @id:setup/nodesconf/9 @must @needs:config @needs:nodes-conf
+    @id:setup/nodesconf/9 @must @core @needs:config @needs:nodes-conf
     Scenario: nodes.conf has the new port of another node
       Given a cluster of 3 primaries
       When "cluster-announce-port" is set to "7777" on node A
@@ -237,7 +237,7 @@ Feature: What a node remembers after a restart
 
   Rule: A node accepts a nodes.conf with missing or unexpected shard ids
 
-    @id:setup/nodesconf/6 @must @since:7.0 @needs:kill @needs:restart @needs:nodes-conf-edit @cmd:cluster-shards
+    @id:setup/nodesconf/6 @must @core @since:7.0 @needs:kill @needs:restart @needs:nodes-conf-edit @cmd:cluster-shards
     Scenario: A node starts with a nodes.conf from Redis 7.0, which has no shard ids
       The other nodes are down, so the node knows only what is in the file.
 
@@ -248,7 +248,7 @@ Feature: What a node remembers after a restart
       Then node A has the id it had before
       And "CLUSTER SHARDS" sent to node A gives array of 3
 
-    @id:setup/nodesconf/7 @must @since:7.2 @needs:kill @needs:restart @needs:nodes-conf-edit
+    @id:setup/nodesconf/7 @must @core @since:7.2 @needs:kill @needs:restart @needs:nodes-conf-edit
     Scenario: A replica with a wrong shard id in nodes.conf joins the shard of its primary
       Given a cluster of 3 primaries with 1 replica each
       When node A1 is killed
@@ -274,7 +274,7 @@ Feature: What a node remembers after a restart
 
   Rule: A restarted node knows the names, addresses and ports that the others have announced
 
-    @id:setup/nodesconf/20 @must @since:7.2 @needs:config @needs:kill @needs:restart @needs:nodes-conf
+    @id:setup/nodesconf/20 @must @core @since:7.2 @needs:config @needs:kill @needs:restart @needs:nodes-conf
     Scenario: A restarted node still has the human-readable name of a node that is down
       Given a cluster of 2 primaries
       When "cluster-announce-human-nodename" is set to "rack-3" on node A
@@ -352,14 +352,14 @@ Feature: What a node remembers after a restart
         | a flag with a letter of no ASCII | myself, | myself,maſter, |
         | the flag myself twice            | myself, | myself,myself, |
 
-    @id:setup/nodesconf/18 @must @needs:kill @needs:restart @needs:nodes-conf-edit
+    @id:setup/nodesconf/18 @must @core @needs:kill @needs:restart @needs:nodes-conf-edit
     Scenario: A node refuses to start with an unknown flag of another node in nodes.conf
       Given a cluster of 2 primaries
       When nodes A, B are killed together
       And in nodes.conf of node A " master " is replaced by " master,odd "
       Then node A refuses to start, perhaps by a failed assertion
 
-    @id:setup/nodesconf/14 @must @needs:kill @needs:restart @cmd:cluster-setslot
+    @id:setup/nodesconf/14 @must @core @needs:kill @needs:restart @cmd:cluster-setslot
     Scenario: A slot that was closed by SETSLOT STABLE stays closed after a restart
       Given a cluster of 3 primaries
       When a client sends to node A:

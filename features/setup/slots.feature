@@ -5,7 +5,7 @@ Feature: Assigning slots
 
   Rule: While no slot has an owner, the cluster is down
 
-    @id:setup/state/1 @must @cmd:cluster-info
+    @id:setup/state/1 @must @core @cmd:cluster-info
     Scenario: A new node without slots reports state fail and answers keys with CLUSTERDOWN
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -20,7 +20,7 @@ Feature: Assigning slots
 
   Rule: When every slot has an owner and the nodes know each other, the cluster is up
 
-    @id:setup/addslots/1 @must @cmd:cluster-addslots @cmd:cluster-meet
+    @id:setup/addslots/1 @must @core @cmd:cluster-addslots @cmd:cluster-meet
     Scenario: Three new nodes that meet and get all slots form a cluster
       Given 3 nodes that do not know each other
       When node B meets node A
@@ -34,7 +34,7 @@ Feature: Assigning slots
 
   Rule: ADDSLOTS and DELSLOTS change either all slots in the request or none
 
-    @id:setup/addslots/2 @must @cmd:cluster-addslots
+    @id:setup/addslots/2 @must @core @cmd:cluster-addslots
     Scenario Outline: CLUSTER ADDSLOTS with <what> assigns nothing
       Given 1 node that does not know any other
       When a client sends "CLUSTER ADDSLOTS 7" to node A
@@ -52,7 +52,7 @@ Feature: Assigning slots
         | a negative slot               | 5 -1       | ERR Invalid or out of range slot      |
         | something that is no number   | 5 six      | ERR Invalid or out of range slot      |
 
-    @id:setup/delslots/1 @must @cmd:cluster-delslots
+    @id:setup/delslots/1 @must @core @cmd:cluster-delslots
     Scenario: CLUSTER DELSLOTS removes slots, and refuses a slot without an owner
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -64,7 +64,7 @@ Feature: Assigning slots
         | field                  | value |
         | cluster_slots_assigned | 2     |
 
-    @id:setup/addslotsrange/1 @must @since:7.0 @cmd:cluster-addslotsrange @cmd:cluster-delslotsrange
+    @id:setup/addslotsrange/1 @must @core @since:7.0 @cmd:cluster-addslotsrange @cmd:cluster-delslotsrange
     Scenario: CLUSTER ADDSLOTSRANGE and DELSLOTSRANGE change whole ranges, and refuse invalid ones
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -81,7 +81,7 @@ Feature: Assigning slots
         | field                  | value |
         | cluster_slots_assigned | 150   |
 
-    @id:setup/delslotsrange/1 @must @since:7.0 @cmd:cluster-delslotsrange
+    @id:setup/delslotsrange/1 @must @core @since:7.0 @cmd:cluster-delslotsrange
     Scenario: CLUSTER DELSLOTSRANGE removes nothing if a slot of the range has no owner
       Given 1 node that does not know any other
       When a client sends to node A:

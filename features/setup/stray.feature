@@ -18,7 +18,7 @@ Feature: Keys in slots that a node does not own
 
   Rule: A primary that starts with keys in another node's slot leaves the slot to its owner
 
-    @id:setup/stray/2 @must @needs:kill @needs:restart @cmd:cluster-setslot @cmd:migrate
+    @id:setup/stray/2 @must @core @needs:kill @needs:restart @cmd:cluster-setslot @cmd:migrate
     Scenario: A node that restarts with keys in an importing slot leaves the slot to its owner
       Given a cluster of 3 primaries
       And keys "hello", "{hello}1" hold "x"
@@ -35,7 +35,7 @@ Feature: Keys in slots that a node does not own
         | ASKING    | simple "OK" |
         | GET hello | bulk "x"    |
 
-    @id:setup/stray/3 @must @needs:kill @needs:restart @cmd:cluster-setslot @cmd:migrate @cmd:cluster-bumpepoch
+    @id:setup/stray/3 @must @core @needs:kill @needs:restart @cmd:cluster-setslot @cmd:migrate @cmd:cluster-bumpepoch
     Scenario: A node that restarts with old keys of a slot it has lost does not claim the slot
       The node has the greatest epoch by then, so the others would accept its claim to the slot.
 

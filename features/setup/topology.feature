@@ -5,7 +5,7 @@ Feature: Cluster information
 
   Rule: CLUSTER NODES shows the same nodes, roles, slots and config epochs on every node
 
-    @id:setup/nodes/1 @must @harmless @cmd:cluster-nodes
+    @id:setup/nodes/1 @must @core @harmless @cmd:cluster-nodes
     Scenario: CLUSTER NODES shows the same nodes, roles and slots on every node
       Given a cluster of 3 primaries with 1 replica each
       Then within 3 node timeouts every node gives the same ids, addresses, roles and slots in CLUSTER NODES
@@ -21,7 +21,7 @@ Feature: Cluster information
       Given a cluster of 3 primaries
       Then CLUSTER NODES on every node writes the address of node A as "<A.addr>@<A.busport>"
 
-    @id:setup/nodes/3 @must @cmd:cluster-nodes
+    @id:setup/nodes/3 @must @core @cmd:cluster-nodes
     Scenario: CLUSTER NODES shows consecutive slots as one range
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -35,7 +35,7 @@ Feature: Cluster information
       Given a cluster of 3 primaries with 1 replica each
       Then within 5 node timeouts no two primaries have the same config epoch on any node
 
-    @id:setup/nodes/4 @must @cmd:cluster-nodes
+    @id:setup/nodes/4 @must @core @cmd:cluster-nodes
     Scenario: CLUSTER NODES shows a replica with the config epoch of its primary
       Given a cluster of 3 primaries with 1 replica each
       Then within 3 node timeouts CLUSTER NODES on every node gives node C1 the epoch integer 3
@@ -43,7 +43,7 @@ Feature: Cluster information
         | field            | value |
         | cluster_my_epoch | 3     |
 
-    @id:setup/nodes/5 @must @cmd:cluster-nodes @needs:kill
+    @id:setup/nodes/5 @must @core @cmd:cluster-nodes @needs:kill
     Scenario: CLUSTER NODES shows whether each node is connected, and when it last answered
       Given a cluster of 3 primaries
       Then for 2 node timeouts CLUSTER NODES on node A shows a pong of node C that is at most 2 node timeouts old
@@ -55,7 +55,7 @@ Feature: Cluster information
 
   Rule: CLUSTER SLOTS has each slot with an owner exactly once, and lists the primary before its replicas
 
-    @id:setup/slots/1 @must @cmd:cluster-slots
+    @id:setup/slots/1 @must @core @cmd:cluster-slots
     Scenario: CLUSTER SLOTS agrees with CLUSTER NODES on every node
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "1"
@@ -64,7 +64,7 @@ Feature: Cluster information
       Then within 5 node timeouts CLUSTER SLOTS on every node names each slot once, with the owner that CLUSTER NODES names
       And within 10 node timeouts CLUSTER SLOTS on every node names replica A1 after A, B1 after B, C1 after C
 
-    @id:setup/slots/2 @must @cmd:cluster-slots
+    @id:setup/slots/2 @must @core @cmd:cluster-slots
     Scenario: CLUSTER SLOTS has a separate entry for each range of slots
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -103,7 +103,7 @@ Feature: Cluster information
       Given a cluster of 3 primaries and 1 node without slots
       Then within 3 node timeouts "CLUSTER SHARDS" sent to node A gives array of 4
 
-    @id:setup/shards/6 @must @since:7.0 @cmd:cluster-shards
+    @id:setup/shards/6 @must @core @since:7.0 @cmd:cluster-shards
     Scenario: CLUSTER SHARDS shows each range of slots
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -111,7 +111,7 @@ Feature: Cluster information
         | CLUSTER ADDSLOTS 3 1 2 16 | simple "OK" |
         | CLUSTER SHARDS            | an array that begins with a map where "slots" is array [integer 1, integer 3, integer 16, integer 16] |
 
-    @id:setup/shards/3 @must @since:7.0 @cmd:cluster-shards
+    @id:setup/shards/3 @must @core @since:7.0 @cmd:cluster-shards
     Scenario: CLUSTER SHARDS shows the role, address and replication offset of each node
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "world"
@@ -126,7 +126,7 @@ Feature: Cluster information
       When 100 keys in slot 866 with values from 1000 to 1000 bytes
       Then within 5 node timeouts CLUSTER SHARDS on every node gives node A1 the replication-offset integer from 100000 to 1000000000
 
-    @id:setup/shards/4 @must @since:7.0 @cmd:cluster-shards @cmd:cluster-meet
+    @id:setup/shards/4 @must @core @since:7.0 @cmd:cluster-shards @cmd:cluster-meet
     Scenario: CLUSTER SHARDS shows the slots of a node while another node is joining
       Given 1 node that does not know any other
       When a client sends to node A:
@@ -173,7 +173,7 @@ Feature: Cluster information
       And "CLUSTER SLAVES <C.id>" sent to node A gives array []
       And "CLUSTER SLAVES <A.id>" sent to node A gives array of 1
 
-    @id:setup/replicas/3 @must @cmd:cluster-replicas
+    @id:setup/replicas/3 @must @core @cmd:cluster-replicas
     Scenario: CLUSTER REPLICAS shows the address, epoch and link of a replica
       Given a cluster of 3 primaries with 1 replica each
       Then within 3 node timeouts CLUSTER REPLICAS on nodes B, C gives node A1 the link bulk "connected"
@@ -262,7 +262,7 @@ Feature: Cluster information
       When a client sends "CLUSTER REPLICATE <B.id>" to node A1
       Then within 3 node timeouts nodes B, B1, A1 are in the same shard
 
-    @id:setup/help/1 @must @harmless @cmd:cluster-help
+    @id:setup/help/1 @must @core @harmless @cmd:cluster-help
     Scenario: CLUSTER HELP lists the subcommands
       Given a cluster of 3 primaries
       Then "CLUSTER HELP" sent to node A gives an array that begins with simple "CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"
@@ -278,7 +278,7 @@ Feature: Cluster information
         | EXEC               | array [simple "OK"] |
       Then nodes.conf of node A gives node B1 the address bulk "<B1.ip>:<B1.port>@<B1.busport>"
 
-    @id:setup/saveconfig/2 @must @cmd:cluster-saveconfig @needs:wipe
+    @id:setup/saveconfig/2 @must @core @cmd:cluster-saveconfig @needs:wipe
     Scenario: CLUSTER SAVECONFIG returns an error if nodes.conf cannot be written
       Given a cluster of 3 primaries
       When the folder of node A is deleted
@@ -305,7 +305,7 @@ Feature: Cluster information
         | COPY hello {hello}copy DB 1 | an error that begins with "ERR"                    |
         | MOVE hello 1       | an error that begins with "ERR"                             |
 
-    @id:setup/unknown/2 @must
+    @id:setup/unknown/2 @must @core
     Scenario: Each CLUSTER command with invalid arguments gets one error and changes nothing
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -378,7 +378,7 @@ Feature: Cluster information
         | EVAL "return #redis.call('CLUSTER', 'SLOTS')" 0    | integer 3 |
         | EVAL "return #redis.call('CLUSTER', 'SHARDS')" 0   | integer 3 |
 
-    @id:setup/slots/4 @must @since:7.0 @needs:puppet @cmd:cluster-slots
+    @id:setup/slots/4 @must @core @since:7.0 @needs:puppet @cmd:cluster-slots
     Scenario: CLUSTER SLOTS omits a replica that has no data yet
       Given a cluster of 3 primaries
       When a puppet X joins as a replica of node A
@@ -400,7 +400,7 @@ Feature: Cluster information
       And CLUSTER SLOTS on node C names C alone for slot 12182
       And "CLUSTER REPLICAS <C.id>" sent to node A gives array of 1
 
-    @id:setup/info/2 @must @cmd:cluster-info
+    @id:setup/info/2 @must @core @cmd:cluster-info
     Scenario: Primaries without slots do not count in cluster_size
       Given a cluster of 3 primaries and 2 nodes without slots
       Then within 3 node timeouts CLUSTER INFO on every node says:

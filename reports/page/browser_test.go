@@ -53,8 +53,8 @@ func TestPageScriptRuns(t *testing.T) {
 	b := browsertest.Find(t)
 	hidden := b.Open(b.Save(htmlOf(t, sample.Report())), browsertest.Desk).Ask(
 		`return String(document.querySelectorAll("tr.row[hidden]").length);`)
-	if hidden != "47" {
-		t.Errorf("%s rows are hidden, want 47 of 60: does the script run?", hidden)
+	if hidden != "49" {
+		t.Errorf("%s rows are hidden, want 49 of 60: does the script run?", hidden)
 	}
 }
 
@@ -77,13 +77,13 @@ func TestPageFilters(t *testing.T) {
 		say("broken", rows());
 	`)
 	expectSaid(t, said,
-		"first 13 ",
+		"first 11 ",
 		"all 60 #show=all",
 		"fail 6 #show=all&verdict=fail",
 		"area 3 #show=all&area=redirect&verdict=fail",
 		"search 1 crossslot two - 0",
 		"none 0 No scenario matches these filters.",
-		"broken 13",
+		"broken 11",
 	)
 }
 
@@ -108,7 +108,7 @@ func TestPageKeys(t *testing.T) {
 	expectSaid(t, said,
 		"focus MOVED comes before the command is queued in a transaction",
 		"open redirect/moved/4 alone #case=redirect/moved/4&area=redirect",
-		"next redirect/moved/5 alone #case=redirect/moved/5&area=redirect",
+		"next redirect/ask/3 alone #case=redirect/ask/3&area=redirect",
 		"previous redirect/moved/3 alone #case=redirect/moved/3&area=redirect",
 		"title redirect/moved/3 · clusterspec: 6 unexpected results on acme-kv 0.9.2",
 		"back matrix and matrix #area=redirect",
@@ -130,7 +130,7 @@ func TestPageDeepLink(t *testing.T) {
 		const seen = (e) => e.getClientRects().length > 0;
 		const pages = [...document.querySelectorAll("article.case")].filter(seen).map((a) => a.dataset.id);
 		return [pages.join() || "no case", seen(document.getElementById("run")) ? "matrix" : "no matrix", [...document.querySelectorAll("tr.row")].filter(seen).length, window.scrollY].join(", ");`)
-	expectSaid(t, said, "failover/automatic/1, no matrix, 0, 0", "no case, matrix, 13, 0",
+	expectSaid(t, said, "failover/automatic/1, no matrix, 0, 0", "no case, matrix, 11, 0",
 		"failover/automatic/1, no matrix, 0, 0", "no case, matrix, 60, 0")
 }
 
@@ -242,7 +242,7 @@ func TestPageViews(t *testing.T) {
 		"focus MOVED names the owner after the slot has changed hands",
 		"open #case=redirect/moved/3&view=causes&area=redirect",
 		"back view=causes MOVED names the owner after the slot has changed hands",
-		"key view=scenarios 4",
+		"key view=scenarios 3",
 	)
 	still := b.Save(strings.Replace(text, "<script>"+scriptText+"</script>", "", 1))
 	said = onPhone(b, []string{still, still + "#view=waits", still + "#case=redirect/moved/3"},

@@ -16,7 +16,7 @@ type caseView struct {
 	// Anchor is the page's element id, and Link the URL fragment for it.
 	Anchor string
 	Link   template.URL
-	// Notable means that it did not pass everywhere; Differs, that the targets disagree.
+	// Notable means that it neither passed nor was unsupported somewhere; Differs, that the targets disagree.
 	Notable, Differs bool
 	// Verdicts are those in the row, for the filter; Search is the text to search in.
 	Verdicts string
@@ -72,7 +72,7 @@ func newCaseView(r *result.Report, c *result.Case, columns []column, grid result
 	for i := range columns {
 		x, _ := grid.Of(c.ID, columns[i].Name)
 		v.Outcomes = append(v.Outcomes, newOutcome(r, x, &columns[i]))
-		v.Notable = v.Notable || x.Verdict != result.Pass || x.IsStale()
+		v.Notable = v.Notable || x.Verdict != result.Pass && x.Verdict != result.Unsupported || x.IsStale()
 		v.Differs = v.Differs || x.Verdict != v.Outcomes[0].Verdict
 		if !slices.Contains(seen, string(x.Verdict)) {
 			seen = append(seen, string(x.Verdict))
@@ -132,7 +132,7 @@ func otherTags(c *result.Case) []string {
 func rungOf(r *result.Report, c *result.Case) string {
 	for _, rung := range r.Ladder {
 		if rung.Number == c.Phase {
-			return fmt.Sprintf("%d %s", rung.Number, rung.Name)
+			return rung.String()
 		}
 	}
 	return ""

@@ -1,6 +1,10 @@
 package page
 
-import "github.com/clusterspec/clusterspec/reports/result"
+import (
+	"slices"
+
+	"github.com/clusterspec/clusterspec/reports/result"
+)
 
 // ladderView is the ladder with a column for each target.
 type ladderView struct {
@@ -14,12 +18,12 @@ type ladderTarget struct {
 	result.Climb
 	// Todo is the case that holds it up; nil at the top.
 	Todo *caseView
+	// Suites says how many cases of each part of the suite it has passed.
+	Suites string
 }
 
 type rungRow struct {
 	result.Rung
-	// Cases is the number of must-cases of the rung.
-	Cases int
 	Cells []rungCell
 }
 
@@ -28,7 +32,9 @@ type rungRow struct {
 type rungCell struct {
 	State       string
 	Passed, Ran int
+	Faults      int // known faults of the release, which do not hold it up
 	Percent     int
+	unseen      int
 }
 
 // newLadderView prepares the ladder; nil if no target is on it.
@@ -39,7 +45,7 @@ func newLadderView(r *result.Report, v *runView) *ladderView {
 		if !climbed {
 			continue
 		}
-		up := ladderTarget{column: &v.Columns[i], Climb: c}
+		up := ladderTarget{column: &v.Columns[i], Climb: c, Suites: r.SuiteWords(v.Columns[i].Name)}
 		if c.First != nil {
 			up.Todo = v.caseView(c.First.ID)
 		}
@@ -50,15 +56,10 @@ func newLadderView(r *result.Report, v *runView) *ladderView {
 	}
 	for _, rung := range r.Ladder {
 		row := rungRow{Rung: rung}
-		for i := range r.Cases {
-			if r.Cases[i].Phase == rung.Number && r.Cases[i].Level == result.Must {
-				row.Cases++
-			}
-		}
 		for _, up := range view.Targets {
 			row.Cells = append(row.Cells, up.on(r, rung))
 		}
-		if row.Cases > 0 {
+		if slices.ContainsFunc(row.Cells, func(c rungCell) bool { return c.Ran+c.unseen > 0 }) {
 			view.Rungs = append(view.Rungs, row)
 		}
 	}
@@ -67,7 +68,8 @@ func newLadderView(r *result.Report, v *runView) *ladderView {
 
 func (up *ladderTarget) on(r *result.Report, rung result.Rung) rungCell {
 	at := r.OnRung(rung, r.ResultsOn(up.Name))
-	c := rungCell{State: "ahead", Passed: at.Passed, Ran: at.Cases}
+	c := rungCell{State: "ahead", Passed: at.Passed - at.Faults, Ran: at.Cases, Faults: at.Faults,
+		unseen: at.Unseen}
 	if at.Cases > 0 {
 		c.Percent = 100 * at.Passed / at.Cases
 	}

@@ -17,7 +17,8 @@ func large(r *result.Report, title string) *result.Report {
 		c.ID, c.Title = fmt.Sprint("copy/", i), title
 		r.Cases = append(r.Cases, c)
 		for _, target := range r.Targets {
-			r.Results = append(r.Results, result.Result{Case: c.ID, Target: target.Name, Verdict: result.Pass, Checks: 1})
+			r.Results = append(r.Results,
+				result.Result{Case: c.ID, Target: target.Name, Verdict: result.Pass, Checks: 1})
 		}
 	}
 	return r
@@ -47,5 +48,5 @@ func TestLargeRunUnpacksWhatIsOpened(t *testing.T) {
 		say("all", rows());
 		say("coverage", (await open("#view=coverage", ".view.open .requirements")).checkVisibility());
 	`)
-	expectSaid(t, said, "first 13", "case "+title, "all 1700", "coverage true")
+	expectSaid(t, said, "first 11", "case "+title, "all 1700", "coverage true")
 }

@@ -58,7 +58,7 @@ func (v *runView) NothingNotable() string {
 	if len(v.Cases) == 0 || len(v.Columns) == 0 {
 		return "No scenario ran."
 	}
-	return "Every scenario passed on every target."
+	return "No problems: every scenario that could run has passed."
 }
 
 // count is how often a verdict occurs.

@@ -63,13 +63,9 @@ func (v *runView) staleEntries() int {
 	return n
 }
 
-// initialFilter is the narrowest filter of the matrix that shows any row: cases on which the targets disagree, cases
-// that did not pass, or all.
+// initialFilter shows the problems. A small run without any shows all of its cases.
 func (v *runView) initialFilter() string {
-	switch {
-	case v.Differing > 0:
-		return "differ"
-	case v.Notable > 0:
+	if v.Notable > 0 || len(v.Cases) > maxPlainCases {
 		return "notable"
 	}
 	return "all"

@@ -32,4 +32,6 @@ type Declared struct {
 	// Stale says why the entry no longer fits: the case passes, or the entry has expired. It makes the result
 	// unexpected.
 	Stale string `json:"stale,omitempty"`
+	// OfRelease means that the profile of the server's release knows the fault, not the user's declaration.
+	OfRelease bool `json:"ofRelease,omitempty"`
 }

@@ -1,5 +1,7 @@
 package result
 
+import "time"
+
 // Event reports the progress of a run. Events may come from several goroutines.
 type Event struct {
 	// Target is set when a target has joined the run or cannot.
@@ -11,4 +13,6 @@ type Event struct {
 	Result *Result
 	// Done and Total are the numbers of finished and expected results of the whole run.
 	Done, Total int
+	// Left estimates how long the run still takes; 0 if that is not known yet.
+	Left time.Duration
 }

@@ -10,6 +10,11 @@ import (
 
 // Headline sums up the run in one sentence that agrees with Exit.
 func (r *Report) Headline() string {
+	return strings.TrimPrefix(r.coreText()+"; "+r.outcomeText(), "; ")
+}
+
+// outcomeText gives the reason for the exit code.
+func (r *Report) outcomeText() string {
 	counts := r.Counts()
 	switch r.Exit() {
 	case ExitUnexpected:

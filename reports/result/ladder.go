@@ -10,9 +10,16 @@ import (
 
 // Rung is one step of the ladder, the order in which a server is best built.
 type Rung struct {
-	Number int    `json:"number"`
-	Name   string `json:"name"`
+	// Number is its id in tags and stored results. Position counts from 1, and is what people see.
+	Number   int    `json:"number"`
+	Name     string `json:"name"`
+	Position int    `json:"position,omitempty"`
 }
+
+// Shown is the position, or the id in a report that has none.
+func (r Rung) Shown() int { return cmp.Or(r.Position, r.Number) }
+
+func (r Rung) String() string { return fmt.Sprintf("%d %s", r.Shown(), r.Name) }
 
 // notThere separates the command from the rest of a reason. Reports only store the reason, so WaitsFor finds the
 // command in it.
@@ -42,13 +49,17 @@ type Climb struct {
 	// Passed, Cases and Unseen count the must-cases of Next: those that passed, those that ran or need a missing
 	// command, and those that could not run.
 	Passed, Cases, Unseen int
+	// Faults counts those of Passed that only fail because of a known fault of the server's release.
+	Faults int
+	// NotRun counts those of Unseen that the run did not get to.
+	NotRun int
 	// First is the first of Cases that did not pass, or nil.
 	First *Case
 }
 
-// Climb returns a target's position by its must-cases. A case that needs a missing command has not passed. Cases that
-// could not run prove nothing, so a rung on which too few ran is not reached. The second result is false if no case
-// on the ladder ran.
+// Climb returns a target's position by the must-cases of the core, or by all if the report has none of the core. A case
+// that needs a missing command has not passed. Cases that could not run prove nothing, so a rung on which too few ran
+// is not reached. The second result is false if no case on the ladder ran.
 func (r *Report) Climb(target string) (c Climb, climbed bool) {
 	results := r.ResultsOn(target)
 	for _, rung := range r.Ladder {
@@ -68,7 +79,7 @@ func (r *Report) Climb(target string) (c Climb, climbed bool) {
 
 // insufficient reports whether too few cases of the rung ran.
 func (c Climb) insufficient() bool {
-	return Coverage{Judged: c.Cases, Asked: c.Cases + c.Unseen}.insufficient()
+	return c.NotRun > 0 || Coverage{Judged: c.Cases, Asked: c.Cases + c.Unseen}.insufficient()
 }
 
 // ResultsOn returns a target's results by case id.
@@ -82,27 +93,48 @@ func (r *Report) ResultsOn(target string) map[string]*Result {
 	return results
 }
 
-// OnRung counts the must-cases of a rung. It excludes those that the machine cannot run, that do not apply to the
-// version, or that are declared missing.
+// OnRung counts the must-cases of a rung that decide whether it is reached. It excludes those that the machine cannot
+// run, that do not apply to the version, or that are declared missing.
 func (r *Report) OnRung(rung Rung, results map[string]*Result) Climb {
-	c := Climb{Next: rung}
+	decides := r.decides()
+	c := r.count(results, func(k *Case) bool {
+		x := results[k.ID]
+		return k.Phase == rung.Number && decides(k) && (x.Verdict != Unsupported || x.Declared == nil)
+	})
+	c.Next = rung
+	return c
+}
+
+// decides returns whether a case counts for the ladder.
+func (r *Report) decides() func(*Case) bool {
+	hasCore := slices.ContainsFunc(r.Cases, func(k Case) bool { return k.Suite() == SuiteCore })
+	return func(k *Case) bool { return !hasCore || k.Suite() == SuiteCore }
+}
+
+// count counts some of the must-cases that apply to the target's version and can run on this machine.
+func (r *Report) count(results map[string]*Result, counts func(*Case) bool) (c Climb) {
 	for i := range r.Cases {
 		k := &r.Cases[i]
 		x := results[k.ID]
-		if k.Phase != rung.Number || k.Level != Must || x == nil || x.lacks(LackMachine) || x.lacks(LackVersion) ||
-			x.Verdict == Unsupported && x.Declared != nil {
+		if k.Level != Must || x == nil || x.lacks(LackMachine) || x.lacks(LackVersion) || !counts(k) {
 			continue
 		}
-		if x.WaitsFor() == "" && (x.Verdict == Unsupported || x.Verdict == NotRun) {
+		switch {
+		case x.WaitsFor() == "" && (x.Verdict == Unsupported || x.Verdict == NotRun):
 			c.Unseen++
+			if x.Verdict == NotRun {
+				c.NotRun++
+			}
 			continue
-		}
-		c.Cases++
-		if x.Verdict == Pass {
+		case x.Verdict == Pass:
 			c.Passed++
-		} else if c.First == nil {
+		case x.IsKnownFault():
+			c.Passed++
+			c.Faults++
+		case c.First == nil:
 			c.First = k
 		}
+		c.Cases++
 	}
 	return c
 }
@@ -114,14 +146,22 @@ type ToBuild struct {
 	rung    int // the lowest with a case that needs it
 }
 
-// ToBuild lists the missing commands, by rung and then by the number of cases that need them.
+// ToBuild lists the missing commands, by rung and then by the number of cases that need them. While the core lacks
+// some, it lists only those.
 func (r *Report) ToBuild(target string) []ToBuild {
-	var all []ToBuild
 	results := r.ResultsOn(target)
+	if core := r.toBuild(results, r.decides()); len(core) > 0 {
+		return core
+	}
+	return r.toBuild(results, func(*Case) bool { return true })
+}
+
+func (r *Report) toBuild(results map[string]*Result, counts func(*Case) bool) (all []ToBuild) {
 	for _, rung := range r.Ladder {
 		for i := range r.Cases {
 			x := results[r.Cases[i].ID]
-			if r.Cases[i].Phase != rung.Number || x == nil || x.Declared != nil || x.WaitsFor() == "" {
+			if r.Cases[i].Phase != rung.Number || x == nil || x.Declared != nil || x.WaitsFor() == "" ||
+				!counts(&r.Cases[i]) {
 				continue
 			}
 			at := slices.IndexFunc(all, func(b ToBuild) bool { return b.Command == x.WaitsFor() })
@@ -159,15 +199,13 @@ const nextToBuild = 3
 func (c Climb) Words() string {
 	reached := "on no rung yet"
 	if c.Reached.Number != 0 {
-		reached = fmt.Sprintf("up to %d %s", c.Reached.Number, c.Reached.Name)
+		reached = "up to " + c.Reached.String()
 	}
 	switch {
 	case c.Next.Number == 0:
 		return reached + ", all that ran"
 	case c.First == nil:
-		return fmt.Sprintf("%s; %d %s: unknown, only %d of %d ran", reached, c.Next.Number, c.Next.Name,
-			c.Cases, c.Cases+c.Unseen)
+		return fmt.Sprintf("%s; %s: unknown, only %d of %d ran", reached, c.Next, c.Cases, c.Cases+c.Unseen)
 	}
-	return fmt.Sprintf("%s; %d %s: %d of %d; next: %s · %s", reached, c.Next.Number, c.Next.Name, c.Passed, c.Cases,
-		c.First.ID, c.First.Title)
+	return fmt.Sprintf("%s; %s: %d of %d; next: %s · %s", reached, c.Next, c.Passed, c.Cases, c.First.ID, c.First.Title)
 }

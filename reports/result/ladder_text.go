@@ -11,6 +11,9 @@ import (
 // transcriptLines is how many of the last requests are shown for a failure.
 const transcriptLines = 4
 
+// maxFaultRunes keeps a known fault on one line.
+const maxFaultRunes = 80
+
 // LadderText describes a target's position on the ladder, what to build next, and the traffic of the first failure.
 func (r *Report) LadderText(target string) string {
 	var b strings.Builder
@@ -29,7 +32,12 @@ func (r *Report) LadderText(target string) string {
 		case rung.Number == climb.Next.Number:
 			mark = "→"
 		}
-		fmt.Fprintf(&b, "  %s %d %-32s %3d of %d\n", mark, rung.Number, rung.Name, at.Passed, at.Cases+at.Unseen)
+		fmt.Fprintf(&b, "  %s %2d %-32s %3d of %d\n", mark, rung.Shown(), rung.Name, at.Passed-at.Faults,
+			at.Cases+at.Unseen)
+		b.WriteString(r.knownFaultsText(rung, results))
+	}
+	if r.IsCorrect(target) {
+		fmt.Fprintf(&b, "\n%s is a correct Redis Cluster: %s\n", text.OneLine(target, 0), r.SuiteWords(target))
 	}
 	if missing := r.ToBuild(target); len(missing) > 0 {
 		b.WriteString("\nnext to build\n")
@@ -42,12 +50,22 @@ func (r *Report) LadderText(target string) string {
 	}
 	if climb.First == nil && climb.Unseen > 0 {
 		fmt.Fprintf(&b, "\nunknown: only %d of %d on rung %d ran\n%s", climb.Cases, climb.Cases+climb.Unseen,
-			climb.Next.Number, r.unsupportedReason(climb.Next, results))
+			climb.Next.Shown(), r.unsupportedReason(climb.Next, results))
 	}
 	if climb.Next.Number == 0 && climb.Reached.Number != 0 {
 		b.WriteString("\nthe top is reached\n")
 	}
 	return b.String()
+}
+
+// knownFaultsText has a line for each known fault of the release on a rung.
+func (r *Report) knownFaultsText(rung Rung, results map[string]*Result) (lines string) {
+	for _, c := range r.Cases {
+		if x := results[c.ID]; c.Phase == rung.Number && x != nil && x.IsKnownFault() {
+			lines += fmt.Sprintf("         known fault in %s: %s\n", c.ID, text.OneLine(x.Declared.Reason, maxFaultRunes))
+		}
+	}
+	return lines
 }
 
 // unsupportedReason is the reason of the first case on a rung that could not be tested.
@@ -67,7 +85,7 @@ func (r *Report) FirstWrong(target string) (first *Result) {
 		for _, c := range r.Cases {
 			x := results[c.ID]
 			if c.Phase != rung.Number || x == nil || x.Verdict == Pass || x.Verdict == Unsupported ||
-				x.Verdict == NotRun {
+				x.Verdict == NotRun || x.IsKnownFault() {
 				continue
 			}
 			if c.Level == Must {
@@ -94,6 +112,12 @@ func (r *Report) WrongText(x *Result) string {
 		return b.String()
 	}
 	said := x.Failure.Exchanges
+	for i := len(said) - 1; i >= 0; i-- { // in a pipeline, right replies may follow the wrong one
+		if said[i].Reply == x.Failure.Got {
+			said = said[:i+1]
+			break
+		}
+	}
 	for _, e := range said[max(0, len(said)-transcriptLines):] {
 		fmt.Fprintf(&b, "  %s> %s\n  %s< %s\n", e.Node, text.OneLine(e.Request, 0), e.Node, text.OneLine(e.Reply, 0))
 	}
@@ -103,7 +127,7 @@ func (r *Report) WrongText(x *Result) string {
 	}
 	fmt.Fprintf(&b, "  expected %s\n", text.OneLine(strings.Join(x.Failure.Expected, " or "), 0))
 	if len(said) == 0 || said[len(said)-1].Reply != x.Failure.Got {
-		fmt.Fprintf(&b, "  got %s\n", text.OneLine(x.Failure.Got, 0))
+		fmt.Fprintf(&b, "  got %s\n", text.OneLine(x.Failure.Got+text.After(" in answer to ", x.Failure.Request), 0))
 	}
 	return b.String()
 }

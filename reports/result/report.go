@@ -43,6 +43,8 @@ type Report struct {
 	Cases []Case `json:"cases"`
 	// Ladder are the rungs that Case.Phase refers to, lowest first.
 	Ladder []Rung `json:"ladder,omitempty"`
+	// CoreSize is the number of must-cases that the core has, selected or not.
+	CoreSize int `json:"coreSize,omitempty"`
 	// Results has at most one entry per case and target. If there is none, the case did not run on that target.
 	Results []Result `json:"results"`
 }

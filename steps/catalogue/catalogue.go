@@ -24,6 +24,8 @@ type Scenario struct {
 	Pickle string // its id in godog if that parses all files; see ByPickle
 	Shape  Shape  // the cluster it begins with
 	Since  string // the Redis version that introduced the behaviour; "" for all versions
+
+	formerRung int // in the first release, if that was another one
 }
 
 // Catalogue is a list of scenarios, initially the whole suite in the order of the files.
@@ -187,7 +189,7 @@ func sourceOf(description string) string {
 }
 
 // knownTag matches all valid tags. Others are rejected, because a mistyped tag would select nothing.
-var knownTag = regexp.MustCompile(`^@(must|should|may|harmless|slow|` +
+var knownTag = regexp.MustCompile(`^@(must|should|may|core|harmless|slow|` +
 	`(id|area|cmd|quirk):[a-z0-9/_-]+|since:\d+\.\d+|(rung|phase):\d+|needs:[a-z-]+)$`)
 
 func (s *Scenario) readTags(tags []*messages.PickleTag, areFree bool) error {

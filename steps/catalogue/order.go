@@ -36,6 +36,9 @@ func (all Catalogue) ByShape() Catalogue {
 	return order
 }
 
+// Cost estimates how long a scenario takes with its cluster, in tenths of a node timeout.
+func (s *Scenario) Cost() int { return 2 + 2*s.Shape.Nodes() + s.waiting() }
+
 // waitingTime matches how long a step waits.
 var waitingTime = regexp.MustCompile(`\b(for|within) (\d+) node timeouts?`)
 

@@ -189,7 +189,7 @@ func (p *Profile) Excuse(x *reports.Result) {
 		if d.Fault != "" {
 			x.Verdict = reports.Deviation
 			reason := fmt.Sprintf("%s: %s (profile %s)", d.Fault, d.Because, p.Name)
-			x.Declared = &reports.Declared{Reason: reason, Link: d.Source}
+			x.Declared = &reports.Declared{Reason: reason, Link: d.Source, OfRelease: true}
 			return
 		}
 	}

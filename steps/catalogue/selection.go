@@ -24,8 +24,11 @@ type Selection struct {
 	Tags   string
 	Levels []reports.Level
 	IDs    []string
-	Phase  int // the rung; 0: all
-	UpTo   int // the highest rung; 0: all
+	Suite  string // one of reports.Suites, or "all"; "": all
+	// Rung and TopRung are ids of the only and of the highest rung; 0: all. Phase and UpTo are the same, but also
+	// select what the first release had there.
+	Rung, TopRung int
+	Phase, UpTo   int
 }
 
 // Choose returns the selected scenarios. Unknown ids, tags and levels are errors.
@@ -44,13 +47,18 @@ func (sel Selection) Choose(all Catalogue) (Catalogue, error) {
 				suggestion(string(level), []string{string(reports.Must), string(reports.Should), string(reports.May)})}
 		}
 	}
+	if suites := append(reports.Suites(), "all"); sel.Suite != "" && !slices.Contains(suites, sel.Suite) {
+		return nil, &UsageError{fmt.Sprintf("unknown suite %q; use core, commands, control or all", sel.Suite) +
+			suggestion(sel.Suite, suites)}
+	}
 	if err := sel.UnknownIDs(all); err != nil {
 		return nil, err
 	}
 	var chosen Catalogue
 	for _, s := range all {
 		hasLevel := len(sel.Levels) == 0 || slices.Contains(sel.Levels, s.Level)
-		if hasLevel && filter.matches(s.Tags) && sel.HasID(s.ID) && sel.hasRung(s.Phase) {
+		inSuite := sel.Suite == "" || sel.Suite == "all" || sel.Suite == s.Suite()
+		if hasLevel && inSuite && filter.matches(s.Tags) && sel.HasID(s.ID) && sel.hasRung(s) {
 			chosen = append(chosen, s)
 		}
 	}
@@ -66,8 +74,10 @@ func (sel Selection) HasID(id string) bool {
 	return len(sel.IDs) == 0 || slices.ContainsFunc(sel.IDs, matches)
 }
 
-func (sel Selection) hasRung(rung int) bool {
-	return (sel.Phase == 0 || rung == sel.Phase) && (sel.UpTo == 0 || rung <= sel.UpTo)
+func (sel Selection) hasRung(s *Scenario) bool {
+	is := func(rung, only, top int) bool { return (only == 0 || rung == only) && (top == 0 || rung <= top) }
+	return is(s.Phase, sel.Rung, sel.TopRung) &&
+		(is(s.Phase, sel.Phase, sel.UpTo) || s.formerRung != 0 && is(s.formerRung, sel.Phase, sel.UpTo))
 }
 
 // UnknownIDs returns an error for selected ids that no scenario has.
@@ -110,7 +120,7 @@ type tagFilter [][]string
 var tagForm = regexp.MustCompile(`^~?@[A-Za-z][A-Za-z0-9:/._-]*$`)
 
 // tagsWithoutScenarios are valid even if no scenario of the suite has them.
-var tagsWithoutScenarios = []string{"@must", "@should", "@may", "@slow", "@harmless"}
+var tagsWithoutScenarios = []string{"@must", "@should", "@may", "@core", "@slow", "@harmless"}
 
 // unknown returns an error for a tag that no scenario has: a mistyped tag would select nothing, or everything.
 func (f tagFilter) unknown(all Catalogue) error {

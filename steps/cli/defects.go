@@ -27,6 +27,7 @@ import (
 // defectFlags are the flags of `clusterspec defects`.
 type defectFlags struct {
 	known, oracle, out string
+	part               string // --suite
 	ids                []string
 	all                bool
 	together           int
@@ -63,6 +64,7 @@ func Defects(version string, known []defects.Defect) *cobra.Command {
 			"one in --known")
 	flags.StringSliceVar(&f.ids, "id", nil,
 		"select scenarios by id or id prefix; may be repeated")
+	addSuite(flags, &f.part)
 	flags.StringVar(&f.known, "known", "reports/published/defects.json",
 		"earlier results; scenarios that caught a defect there run first")
 	flags.StringVar(&f.oracle, "oracle", "",
@@ -86,6 +88,9 @@ func (f *defectFlags) run(cmd *cobra.Command, known []defects.Defect, names []st
 	}
 	if f.parallel < 1 || f.nodeTimeoutMillis < 1 {
 		return &steps.UsageError{Reason: "--parallel and --node-timeout must be at least 1"}
+	}
+	if err := f.selectSuite(); err != nil {
+		return err
 	}
 	options := defects.Options{
 		Defects: chosen, Target: withDefect, Features: features.FS, IDs: f.ids, All: f.all, Parallel: f.parallel,
@@ -112,6 +117,24 @@ func (f *defectFlags) run(cmd *cobra.Command, known []defects.Defect, names []st
 		return f.writePartial(cmd, table, len(chosen))
 	}
 	return f.writeResults(cmd, table)
+}
+
+// selectSuite narrows the ids to those of --suite.
+func (f *defectFlags) selectSuite() error {
+	if f.part == "" {
+		return nil
+	}
+	cases, err := steps.List(steps.Options{Features: features.FS, Part: f.part, IDs: f.ids})
+	if err != nil {
+		return err
+	} else if len(cases) == 0 {
+		return &steps.UsageError{Reason: "no scenario matches both --suite and --id"}
+	}
+	f.ids = nil
+	for _, c := range cases {
+		f.ids = append(f.ids, c.ID)
+	}
+	return nil
 }
 
 // writePartial writes the results of an interrupted run.

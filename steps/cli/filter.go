@@ -18,8 +18,10 @@ type filter struct {
 	tags     string
 	ids      []string
 	levels   []string
-	rung     int
-	upTo     int
+	part     string // --suite
+	rung     string
+	upTo     string
+	phase    int
 }
 
 func (f *filter) add(flags *pflag.FlagSet) {
@@ -29,22 +31,21 @@ func (f *filter) add(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&f.ids, "id", nil,
 		"select scenarios by id or id prefix, such as redirection/moved; may be repeated")
 	flags.StringSliceVar(&f.levels, "level", nil, "select scenarios by level: must, should or may; may be repeated")
-	flags.IntVar(&f.rung, "rung", 0, "select one rung of the ladder, such as 39")
-	flags.IntVar(&f.upTo, "up-to", 0, "select all rungs of the ladder up to this one, such as 42")
-	flags.SetNormalizeFunc(phaseAsRung)
+	addSuite(flags, &f.part)
+	flags.StringVar(&f.rung, "rung", "", "select one rung of the ladder, such as 6 or redirection")
+	flags.StringVar(&f.upTo, "up-to", "", "select all rungs of the ladder up to this one")
+	flags.IntVar(&f.phase, "phase", 0, "select what any release had on the rung with this id, from 30 to 49")
 }
 
-// phaseAsRung makes --phase an alias of --rung.
-func phaseAsRung(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	if name == "phase" {
-		return "rung"
-	}
-	return pflag.NormalizedName(name)
+func addSuite(flags *pflag.FlagSet, part *string) {
+	flags.StringVar(part, "suite", "",
+		"select core (the cluster protocol), commands (all else in a cluster), control (the controller) or all")
 }
 
 func (f *filter) options() steps.Options {
 	options := f.unfiltered()
-	options.Tags, options.IDs, options.Phase, options.UpTo = f.tags, f.ids, f.rung, f.upTo
+	options.Tags, options.IDs, options.Part = f.tags, f.ids, f.part
+	options.Rung, options.TopRung, options.Phase = f.rung, f.upTo, f.phase
 	for _, level := range f.levels {
 		options.Levels = append(options.Levels, reports.Level(level))
 	}
@@ -74,7 +75,9 @@ func (f *filter) words() string {
 	say("tags", "'"+f.tags+"'", f.tags != "")
 	say("id", strings.Join(f.ids, ","), len(f.ids) > 0)
 	say("level", strings.Join(f.levels, ","), len(f.levels) > 0)
-	say("rung", f.rung, f.rung != 0)
-	say("up-to", f.upTo, f.upTo != 0)
+	say("suite", f.part, f.part != "")
+	say("rung", f.rung, f.rung != "")
+	say("up-to", f.upTo, f.upTo != "")
+	say("phase", f.phase, f.phase != 0)
 	return strings.Join(parts, " ")
 }

@@ -87,7 +87,7 @@ func TestLadderBeyondOneNode(t *testing.T) {
 	if code != reports.ExitUnexpected || !strings.Contains(out, "first failure: basics/del/1") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
-	if !regexp.MustCompile(`36 key slots +[1-9]`).MatchString(out) || strings.Contains(out, " 37 ") {
+	if !regexp.MustCompile(` 3 key slots +[1-9]`).MatchString(out) || strings.Contains(out, "nodes, ids") {
 		t.Errorf("the first rung of several nodes is judged, and no other:\n%s", out)
 	}
 }
@@ -103,7 +103,7 @@ func TestInterruptedLadder(t *testing.T) {
 // TestLadderOfANamedTarget expects the name that the user gave the target.
 func TestLadderOfANamedTarget(t *testing.T) {
 	code, out := execute(t, Ladder("test"), "--target", "mine=reference", "--up-to", "30")
-	if code != reports.ExitExpected || !strings.HasPrefix(out, "mine\n") {
+	if code != reports.ExitExpected || !strings.Contains(out, "\nmine\n") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
 }

@@ -29,7 +29,7 @@ func Init(version string) *cobra.Command {
 		Long: "Test a server once and record its failures in a new declaration, each with the reason \"TODO: why\". " +
 			"Runs the scenarios of level must, except slow ones; --whole runs all.\n\n" +
 			"Afterwards `clusterspec run` fails on new failures, and on entries that now pass.",
-		Example: "  clusterspec init --target 'exec:./my-server --port {port} --dir {dir}'",
+		Example: "  clusterspec init --suite core --target 'exec:./my-server --port {port} --dir {dir}'",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return f.init(cmd) },
 	}
@@ -39,6 +39,7 @@ func Init(version string) *cobra.Command {
 	flags.StringVar(&f.known.declarationFile, "declaration", "clusterspec.yaml",
 		"file to write; it must not exist yet")
 	flags.StringSliceVar(&f.ids, "id", nil, "select scenarios by id or id prefix; may be repeated")
+	addSuite(flags, &f.part)
 	flags.BoolVar(&f.whole, "whole", false, "run all levels, including slow scenarios")
 	flags.StringVar(&f.out, "out", "reports/out", "folder for the report")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", int(steps.DefaultNodeTimeout/time.Millisecond),
@@ -75,6 +76,9 @@ func (f *runFlags) settings(cmd *cobra.Command) string {
 	text := fmt.Sprintf("targets: [%s]\n", quoted(f.targets[0]))
 	if f.form != "" {
 		text += "form: " + quoted(f.form) + "\n"
+	}
+	if f.part != "" {
+		text += "suite: " + f.part + "\n"
 	}
 	if len(f.ids) > 0 {
 		text += "id: [" + strings.Join(f.ids, ", ") + "]\n"

@@ -7,8 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,7 +24,7 @@ import (
 // ladderFlags are the flags of `clusterspec ladder`.
 type ladderFlags struct {
 	target, form, secure, suite string
-	upTo                        int
+	part, upTo                  string
 	nodeTimeoutMillis           int
 	watch, destructive          bool
 	connect                     access.Flags
@@ -37,7 +37,8 @@ func Ladder(version string) *cobra.Command {
 		Use:   "ladder",
 		Short: "Show which rung of the ladder a server has reached, what to build next, and its first failure",
 		Long: "Show which rung of the ladder a server has reached, what to build next, and its first failure.\n\n" +
-			"Tests the rungs in order, and stops at the first multi-node rung that fails. With --watch it repeats " +
+			"Tests the core rung by rung, and stops at the first multi-node rung that fails. Once the core has " +
+			"passed, it tests the rest, unless --suite is core. With --watch it repeats " +
 			"whenever the program changes, starting with the last failure.\n\n" +
 			"Exit codes: 0 top rung reached; 1 a failure or missing command; 3 the server did not start; 4 wrong " +
 			"command line.",
@@ -49,7 +50,8 @@ func Ladder(version string) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
 	flags.StringVar(&f.form, "form", "", formHelp)
-	flags.IntVar(&f.upTo, "up-to", 0, "last rung to test")
+	addSuite(flags, &f.part)
+	flags.StringVar(&f.upTo, "up-to", "", "last rung to test, such as 6 or redirection")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0, "cluster-node-timeout in milliseconds")
 	flags.BoolVar(&f.destructive, "destructive", false,
 		"allow flushing, resetting and reconfiguring a running cluster (addr:)")
@@ -108,17 +110,12 @@ func (f *ladderFlags) runWith(
 		return nil, err
 	}
 	defer kit.Close()
-	var printing sync.Mutex // events come from several goroutines
+	console := reports.NewConsole(out, reports.ConsoleOptions{Quiet: true, Progress: progressOn(out, false)})
+	defer console.Say("")
 	return by(ctx, steps.Options{
-		Targets: on.targets, Names: on.names, Features: features.FS, IDs: ids, UpTo: f.upTo, Suite: f.suite, Seed: 1,
-		Once: true, Destructive: f.destructive, NodeTimeout: time.Duration(f.nodeTimeoutMillis) * time.Millisecond,
-		Progress: func(e reports.Event) {
-			if e.Waiting != nil {
-				printing.Lock()
-				defer printing.Unlock()
-				fmt.Fprintf(out, "waiting: %s\n", e.Waiting.Reason)
-			}
-		},
+		Targets: on.targets, Names: on.names, Features: features.FS, IDs: ids, Part: f.part, TopRung: f.upTo,
+		Suite: f.suite, Seed: 1, Once: true, Destructive: f.destructive,
+		NodeTimeout: time.Duration(f.nodeTimeoutMillis) * time.Millisecond, Progress: console.Event,
 	})
 }
 
@@ -159,7 +156,9 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 		fmt.Fprintf(out, "%s cannot be tested%s: %s\n", joined.Name, further, joined.Reason)
 		return failed, &reports.ExitError{Code: reports.ExitHarness}
 	}
-	if reached, climbed := report.Climb(joined.Name); !climbed || reached.Next.Number != 0 {
+	reached, climbed := report.Climb(joined.Name)
+	failsIn := func(suite string) bool { return report.InSuite(joined.Name, suite).First != nil }
+	if !climbed || reached.Next.Number != 0 || slices.ContainsFunc(reports.Suites(), failsIn) {
 		return failed, &reports.ExitError{Code: reports.ExitUnexpected}
 	}
 	return failed, nil

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
 // List is `clusterspec list`.
@@ -23,14 +25,18 @@ func List() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return writeCases(cmd, cases)
+			ladder, err := catalogue.ReadLadder(f.files())
+			if err != nil {
+				return err
+			}
+			return writeCases(cmd, cases, ladder)
 		},
 	}
 	f.add(cmd.Flags())
 	return cmd
 }
 
-func writeCases(cmd *cobra.Command, cases []reports.Case) error {
+func writeCases(cmd *cobra.Command, cases []reports.Case, ladder *catalogue.Ladder) error {
 	const padding = 2
 	out := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, padding, ' ', 0)
 	for _, c := range cases {
@@ -38,7 +44,8 @@ func writeCases(cmd *cobra.Command, cases []reports.Case) error {
 		if needs == "" {
 			needs = "-"
 		}
-		fmt.Fprintf(out, "%s\t%d\t%s\t%s\t%s\n", c.ID, c.Phase, c.Level, needs, c.Title)
+		rung, _ := ladder.Find(strconv.Itoa(c.Phase)) // listing has checked it
+		fmt.Fprintf(out, "%s\t%d\t%s\t%s\t%s\n", c.ID, rung.Shown(), c.Level, needs, c.Title)
 	}
 	if len(cases) == 0 {
 		return &reports.ExitError{Code: reports.ExitNothing}

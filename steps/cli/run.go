@@ -27,6 +27,7 @@ type runFlags struct {
 	parallel, repeat, retry  int
 	seed                     uint64
 	shuffle, quiet, noReport bool
+	verbose                  bool
 	out, form, secure        string
 	suite, profile, ndjson   string
 	defectsFile              string
@@ -88,7 +89,8 @@ func Run(version string) *cobra.Command {
 	flags.IntVar(&f.retry, "retry", 0,
 		"retry a failed scenario up to this many times; if it then passes, it counts as flaky")
 	flags.BoolVar(&f.shuffle, "shuffle", false, "run the scenarios in a random order determined by --seed")
-	flags.BoolVar(&f.quiet, "quiet", false, "print only the summary, not each result")
+	flags.BoolVar(&f.quiet, "quiet", false, "print only the summary, without progress")
+	flags.BoolVar(&f.verbose, "verbose", false, "print a line for each result, also for those that need no attention")
 	flags.StringVar(&f.defectsFile, "defects", "",
 		"defects.json of 'clusterspec defects'; adds to the report which scenarios catch which deliberate errors")
 	flags.StringVar(&f.out, "out", "reports/out", "folder for the report")
@@ -168,8 +170,12 @@ func run(cmd *cobra.Command, f *runFlags) error {
 	}
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
-	console := reports.NewConsole(cmd.OutOrStdout(),
-		reports.ConsoleOptions{Color: reports.ColorWanted(os.Stdout, os.Getenv), Quiet: f.quiet, Succeeds: f.isInit})
+	shown := reports.ConsoleOptions{Color: reports.ColorWanted(os.Stdout, os.Getenv), Quiet: f.quiet,
+		Succeeds: f.isInit}
+	if !f.quiet && !f.verbose {
+		shown.Progress = progressOn(cmd.OutOrStdout(), len(cases) <= fewCases)
+	}
+	console := reports.NewConsole(cmd.OutOrStdout(), shown)
 	var absent []reports.Target
 	if len(on.targets) == 0 {
 		on.targets, absent = f.discover(ctx, cmd.OutOrStdout(), console)

@@ -17,7 +17,7 @@ import (
 const SettingsFile = "clusterspec.yaml"
 
 // selecting lists the flags that select scenarios.
-var selecting = []string{"id", "tags", "level", "rung", "up-to"}
+var selecting = []string{"id", "tags", "level", "suite", "rung", "up-to", "phase"}
 
 // readSettings reads flags from the settings file and from the declaration, which may apply to a part of the suite
 // only. The command line takes precedence. It prints which settings were read.
@@ -90,8 +90,10 @@ func (f *runFlags) dropFileSelection(cmd *cobra.Command) bool {
 		"id":    func() { f.ids = nil },
 		"tags":  func() { f.tags = "" },
 		"level": func() { f.levels = nil },
-		"rung":  func() { f.rung = 0 },
-		"up-to": func() { f.upTo = 0 },
+		"suite": func() { f.part = "" },
+		"rung":  func() { f.rung = "" },
+		"up-to": func() { f.upTo = "" },
+		"phase": func() { f.phase = 0 },
 	} {
 		if !byHand(flag) {
 			drop()

@@ -102,7 +102,7 @@
   // show displays what the fragment says: a view or a case.
   function show() {
     const state = readFragment();
-    const needed = [packs.get(state.case), views.get(state.view), state.show === "all" && matrix];
+    const needed = [packs.get(state.case), views.get(state.view), state.show !== "notable" && matrix];
     const missing = needed.find((element) => element && element.dataset.packed);
     if (missing) {
       if (!unpacking.has(missing)) unpacking.set(missing, unpack(missing).then(show));
