@@ -33,3 +33,14 @@ Feature: A controller uses atomic migration
       And no node has an open slot
       And within 5 node timeouts every node assigns slots 0-299 and 5461-10922 to B
       And a cluster client reads every one of the keys back
+
+  Rule: Slots that the nodes cannot migrate by themselves move key by key
+
+    @id:control/atomic/3 @must @needs:controller @needs:atomic-moves @cmd:acl-setuser
+    Scenario: A migration is completed although the target denies the source an atomic one
+      Given a cluster client writes 20 keys of slots 0-9
+      And 1 controller manages the cluster
+      When a client sends "ACL SETUSER default -cluster|syncslots" to node B
+      And an operator asks for "POST /cluster/migration/start" with {"moves": [{"slots": "0-9", "to": "<B.id>"}]}
+      Then within 20 node timeouts the operation is completed
+      And a cluster client reads every one of the keys back

@@ -9,6 +9,7 @@ import (
 	"hash/maphash"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -200,7 +201,9 @@ func (n *nodes) arguments(command []string) []any {
 
 func reply(value any, err error) work.Reply {
 	if err != nil && !errors.Is(err, redis.Nil) {
-		return work.Reply{Err: err.Error()}
+		// The reply to an unknown command repeats its arguments, and those of MIGRATE have the password.
+		text, _, _ := strings.Cut(err.Error(), ", with args beginning with")
+		return work.Reply{Err: text}
 	}
 	switch value := value.(type) {
 	case string:

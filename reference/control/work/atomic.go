@@ -108,7 +108,9 @@ func (w *worker) moveAtomically(l *lane) error {
 		case replies[0].Err != "":
 			return nil
 		}
-		if err := w.awaitSlots(l, d, asked, some); err != nil {
+		if err := w.awaitSlots(l, d, asked, some); l.byKey {
+			return nil
+		} else if err != nil {
 			return err
 		}
 		progress.Busy = w.now.Sub(began)

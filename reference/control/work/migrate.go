@@ -11,12 +11,16 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
-// migrate looks where the slots are and advances each lane.
 func (w *worker) migrate() (done bool, err error) {
 	seen, err := w.look()
 	if err != nil {
 		return false, err
 	}
+	return w.advanceSlots(seen)
+}
+
+// advanceSlots finds out where the slots are and advances each lane.
+func (w *worker) advanceSlots(seen *topology.Cluster) (done bool, err error) {
 	lanes, settled, err := w.lanes(seen)
 	if err != nil {
 		return false, w.watchFailover(seen, err)
@@ -44,11 +48,11 @@ func (w *worker) migrate() (done bool, err error) {
 	if err := w.count(lanes); err != nil {
 		return false, err
 	}
-	return false, w.advance(lanes)
+	return false, w.runLanes(lanes)
 }
 
-// advance runs lanes side by side.
-func (w *worker) advance(lanes []*lane) error {
+// runLanes runs lanes side by side.
+func (w *worker) runLanes(lanes []*lane) error {
 	failures := make([]error, len(lanes))
 	courses := make([]Course, len(lanes))
 	for i, lane := range lanes {
@@ -98,7 +102,7 @@ func (w *worker) lanes(seen *topology.Cluster) (lanes []*lane, settled []journal
 		if target == nil {
 			return nil, nil, fmt.Errorf("the shard of %s has no primary that answers", seen.Name(move.To))
 		}
-		if err := known(seen, target, primaries); err != nil {
+		if err := known(seen, target, primaries); err != nil && !move.Slots.Without(w.op.Done).Empty() {
 			return nil, nil, err
 		}
 		var arrived topology.Slots

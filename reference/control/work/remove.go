@@ -17,23 +17,28 @@ const settleFor = 200 * time.Millisecond
 
 // remove moves a node's slots away if asked to, gives its replicas to other primaries, and has all nodes forget it.
 func (w *worker) remove() (done bool, err error) {
-	if slots := w.op.Slots(); !slots.Without(w.op.Done).Empty() {
-		if done, err := w.migrate(); !done || err != nil {
-			return false, err
-		}
-	}
 	seen, err := w.look()
-	if err != nil || w.halted() {
+	if err != nil {
 		return false, err
 	}
 	node := seen.Node(w.op.Node)
+	left := node == nil || node.Answers && len(seen.Views[node.ID].Nodes) == 1
+	// Until the node has left, a failover can still take a slot from its target.
+	if slots := w.op.Slots(); !slots.Empty() && (!left || !slots.Without(w.op.Done).Empty()) {
+		if done, err := w.advanceSlots(seen); !done || err != nil {
+			return false, err
+		}
+	}
+	if w.halted() {
+		return false, nil
+	}
 	if node == nil {
 		return w.staysAway()
 	}
 	if slots := seen.SlotsOf(node.ID); !slots.Empty() && (node.Answers || w.op.Mode != journal.Lost) {
 		return false, fmt.Errorf("%s still owns slots %s", seen.Name(node.ID), slots)
 	}
-	if left := node.Answers && len(seen.Views[node.ID].Nodes) == 1; !left {
+	if !left {
 		if err := agreed(seen, w.op.Slots()); err != nil {
 			return false, err // a node that still sees it as the owner redirects clients there
 		}

@@ -146,7 +146,7 @@ func advise(err error) (advice string, hopeless bool) {
 		return "the target cannot read what this version of the source sends: upgrade it, then resume", true
 	case errors.As(err, new(*noDatabase)):
 		return "give the target as many cluster-databases as the source, then resume", true
-	case has("NOREPLICAS") && has("MIGRATE"):
+	case has("NOREPLICAS") && !has("SETSLOT"):
 		return "the node has too few replicas to accept writes: add some or lower min-replicas-to-write, then " +
 			"resume", false // after a failover, replicas take a moment to connect
 	case has("NOREPLICAS"): // Valkey has handed the slot over, but its replicas have not confirmed it

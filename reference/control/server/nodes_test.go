@@ -1,0 +1,19 @@
+package server
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/oracle"
+)
+
+func TestRepliesDoNotShowThePassword(t *testing.T) {
+	server := oracle.Start(t, "--requirepass", "hunter2", "--rename-command", "MIGRATE", "hidden")
+	n := newNodes(nil, Credentials{Password: "hunter2"})
+	defer n.close()
+	replies, err := n.send(t.Context(), server.Addr(),
+		[][]string{{"MIGRATE", "127.0.0.1", "1", "", "0", "1", "KEYS", "a"}})
+	if err != nil || !strings.Contains(replies[0].Err, "unknown command") || strings.Contains(replies[0].Err, "hunter") {
+		t.Errorf("%+v, %v", replies, err)
+	}
+}
