@@ -99,8 +99,14 @@ func addressesChanged(p *clusterView) []Finding {
 		f.How = "CLUSTER MEET joins them again, but " + contestedStake
 		return []Finding{f}
 	}
-	for _, m := range running[1:] {
-		f.Do = append(f.Do, p.meet(running[0], m, m.currentIP())...)
+	dropped := func(by, m *member) bool { return by.lineOf(m) != nil && by.lineOf(m).HasFlag("noaddr") }
+	for i, from := range running {
+		for _, to := range running[i+1:] {
+			// the first node tells the others by gossip, which does not restore an address that a node has dropped
+			if i == 0 || dropped(from, to) || dropped(to, from) {
+				f.Do = append(f.Do, p.meet(from, to, to.currentIP())...)
+			}
+		}
 	}
 	// a node learns its own address from a MEET
 	f.Do = append(f.Do, p.meet(running[len(running)-1], running[0], running[0].currentIP())...)

@@ -55,7 +55,13 @@ func slotStories(t *testing.T, spec string) {
 		toldFirst = ""
 	}
 	var finish func()
+	if spec == server("") && !strings.HasPrefix(c.info(0, "redis_version"), "7.0") {
+		c.tell(c.atomicStory())
+	}
 	c.tell(
+		story{name: "a command for all nodes needs the password", want: "full-coverage", says: "REDISCLI_AUTH",
+			typed: true, cause: func() { c.options.Accept = []string{"no-replica", "no-persistence"} },
+			restore: func() { c.all("CONFIG", "SET", "cluster-require-full-coverage", "yes") }},
 		story{name: "a slot with keys has no owner", want: "slots-unserved", typed: true,
 			cause: func() { c.do(0, "CLUSTER", "DELSLOTS", "5", slot) }},
 		// https://github.com/redis/redis/issues/3776: a migration was interrupted between its last steps.
@@ -135,6 +141,23 @@ func slotStories(t *testing.T, spec string) {
 				c.until("it has failed over", func() bool { return c.info(owner, "role") == "slave" })
 			}},
 	)
+}
+
+// atomicStory starts an atomic migration whose snapshot never ends.
+func (c *testCluster) atomicStory() story {
+	node, start, cancel := 1, "MIGRATION IMPORT "+slot+" "+slot, "MIGRATION CANCEL ALL"
+	if c.info(0, "server_name") == "valkey" {
+		node, start, cancel = 0, "MIGRATESLOTS SLOTSRANGE "+slot+" "+slot+" NODE "+c.ids[1], "CANCELSLOTMIGRATIONS"
+	}
+	return story{name: "an atomic migration runs", want: "slots-moving", says: "atomic",
+		cause: func() {
+			c.all("CONFIG", "SET", "rdb-key-save-delay", "30000000")
+			c.do(node, strings.Fields("CLUSTER "+start)...)
+		},
+		byHand: func() {
+			c.do(node, strings.Fields("CLUSTER "+cancel)...)
+			c.all("CONFIG", "SET", "rdb-key-save-delay", "0")
+		}}
 }
 
 // ctl runs a command with a controller of its own.
