@@ -91,6 +91,8 @@ type clusterJudge struct {
 	memoryCluster
 	data   map[string]dataset // by hash tag
 	filled map[string]bool    // the slot also has fillers
+
+	handover bool // a manual failover may be in progress
 }
 
 // fillers is a number of keys that a node does not delete in one turn.
@@ -154,6 +156,7 @@ func (j *clusterJudge) happen(e event) {
 	case request:
 		if e.words[0][len(e.words[0])-1] == "FAILOVER" {
 			j.until("the replica is in sync", j.inSync) // otherwise Redis's way of replicating loses writes
+			j.handover = true
 		}
 		m.say(e.words[0]...)
 	case killSoon:
@@ -291,6 +294,10 @@ func (j *clusterJudge) inSync() bool {
 
 // settle waits until no keys are on their way, and the nodes agree.
 func (j *clusterJudge) settle() {
+	if j.handover {
+		j.handover = false
+		j.pass(5500) // until its timeout
+	}
 	quiet := 0
 	j.until("the cluster is quiet", func() bool {
 		var views []string

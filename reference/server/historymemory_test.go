@@ -42,6 +42,9 @@ func TestHistories(t *testing.T) {
 			func(log io.Writer, events []event) error { return play(newMemoryNode(log), events) })
 	})
 	t.Run("cluster", func(t *testing.T) { tryHistories(t, *histories/5, drawClusterHistory, playCluster) })
+	t.Run("failover during a takeover of slots", func(t *testing.T) {
+		tryHistories(t, 1, func(uint64) []event { return drawClusterHistory(1145) }, playCluster)
+	})
 }
 
 // tryHistories plays histories, and reduces those that fail to the events that matter.
@@ -183,6 +186,9 @@ func (n *memoryNode) begin(options []string) error {
 		return errors.New(d.exit.Message)
 	}
 	n.conn = life.Accept(d.now(), node.Client, netip.AddrPort{}, netip.AddrPort{})
+	if n.streams != nil { // these histories change aof-use-rdb-preamble, and with it the name of an unfinished base file
+		return nil
+	}
 	return n.findStrays()
 }
 

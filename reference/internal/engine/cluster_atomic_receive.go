@@ -90,6 +90,10 @@ func (e core) carryOut(m *slotMove, args [][]byte) {
 
 // takeOver makes us the owner of the slots. The source learns of it on the bus, and redirects its clients.
 func (e core) takeOver(m *slotMove) {
+	if e.Cluster.Paused() { // with a new epoch, we would take all slots back from the replica that is replacing us
+		e.failMove(m, "A failover occurred during slot import")
+		return
+	}
 	e.Cluster.TakeSlots(e.Now, &m.Slots)
 	e.moves.looked = e.Cluster.Version()
 	e.endMove(m, m.succeeded(), "")

@@ -137,9 +137,6 @@ func getbit(c *engine.Call) {
 // bitRange is a range of bits; empty if from > to.
 type bitRange struct{ from, to int64 }
 
-// whole returns the range of all bits.
-func whole(s []byte) bitRange { return bitRange{0, int64(len(s))*8 - 1} }
-
 // ranged converts two indexes in bytes or bits, negative ones from the end of s, to a range.
 func ranged(s []byte, start, end int64, inBits bool) bitRange {
 	size := int64(len(s))
