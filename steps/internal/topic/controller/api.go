@@ -27,7 +27,7 @@ func (t *topic) controllerActions() []step.Sentence {
 		step.Define(`a controller with a token for each role manages the cluster`, t.startWithTokens),
 		step.Define(`the operator has (?:the token for "(look|change)"|no token)`, t.useToken),
 		step.Define(`a supervisor restarts the nodes that shut down, until the operation ends`, t.supervise),
-		step.Define(`the disk of the controller is full`, func() error { return target.FillDisk(t.disk) }),
+		step.Define(`the disk of the controller is full`, t.fillDisk),
 		step.Define(`the disk of the controller has free space again`, func() error { return target.FreeDisk(t.disk) }).
 			Formerly(`the disk of the controller has room again`),
 		step.Define(`an operator asks for "(GET|POST|DELETE) ([^"]*)"`,

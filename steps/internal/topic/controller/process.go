@@ -103,6 +103,16 @@ func (t *topic) startOnDisk() error {
 	return t.startIn(dir, 1, func(string) string { return t.disk })
 }
 
+// fillDisk fills the disk, and then the free pages within the journal's file, which may last for a whole operation.
+func (t *topic) fillDisk() error {
+	const mostPlans = 1000
+	err := target.FillDisk(t.disk)
+	for plans := 0; err == nil && plans < mostPlans && t.status != http.StatusServiceUnavailable; plans++ {
+		err = t.asks(http.MethodPost, "/cluster/plans", "{}")
+	}
+	return err
+}
+
 // startIn starts controllers with their journals in the folders that folder returns, and their logs in dir.
 func (t *topic) startIn(dir string, count int, folder func(id string) string) error {
 	t.Reusable = false // see catalogue.Demands.Managed
