@@ -13,7 +13,10 @@ func TestRepliesDoNotShowThePassword(t *testing.T) {
 	defer n.close()
 	replies, err := n.send(t.Context(), server.Addr(),
 		[][]string{{"MIGRATE", "127.0.0.1", "1", "", "0", "1", "KEYS", "a"}})
-	if err != nil || !strings.Contains(replies[0].Err, "unknown command") || strings.Contains(replies[0].Err, "hunter") {
-		t.Errorf("%+v, %v", replies, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if reply := replies[0].Err; !strings.Contains(reply, "unknown command") || strings.Contains(reply, "hunter") {
+		t.Errorf("the reply is %q", reply)
 	}
 }
