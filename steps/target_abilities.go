@@ -167,6 +167,9 @@ func debugMissing(ctx context.Context, n target.Node) string {
 
 // configFileMissing checks that the node has a configuration file, which CONFIG REWRITE needs.
 func configFileMissing(ctx context.Context, n target.Node) string {
+	if known, says := n.(interface{ WhyNoConfigFile() string }); says {
+		return known.WhyNoConfigFile()
+	}
 	reply, err := target.Ask(ctx, n.Addr(), "INFO", "server")
 	if err != nil {
 		return "INFO server was not answered: " + err.Error()

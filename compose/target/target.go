@@ -155,6 +155,7 @@ type ConfWriter interface {
 const UsersFile = "users.acl"
 
 // FileEditor reads and replaces files in the node's folder. To write one other than UsersFile, the node has to be down.
+// The error for a file that does not exist is fs.ErrNotExist.
 type FileEditor interface {
 	ReadFile(name string) ([]byte, error)
 	WriteFile(name string, content []byte) error
@@ -228,11 +229,11 @@ type Env struct {
 	// Access says how to connect to clusters that run already, unless a URL overrides it.
 	Access access.Access
 
-	// PullTimeout limits the download of an image; 0 means DefaultPullTimeout.
+	// PullTimeout is how long the download of an image may make no progress; 0 means DefaultPullTimeout.
 	PullTimeout time.Duration
 }
 
-// DefaultPullTimeout is long enough for an image of Redis on a slow connection.
+// DefaultPullTimeout is long enough for the engine to retry a connection that has stalled.
 const DefaultPullTimeout = 2 * time.Minute
 
 // Unavailable means that the machine cannot run a target, or that the target cannot do what a scenario needs. The

@@ -26,6 +26,7 @@ func roleOf(t result.Target) role {
 	}
 	spec, image := strings.CutPrefix(t.Spec, "docker:")
 	if image {
+		spec, _, _ = strings.Cut(spec, " ") // environment variables follow
 		name, _, _ := strings.Cut(path.Base(spec), ":")
 		return realIf(name == "redis" || name == "valkey" || name == "packed")
 	}

@@ -46,6 +46,9 @@ func parseTargets(texts []string, form string, connect *access.Flags) (on namedT
 func (f *runFlags) discover(
 	ctx context.Context, out io.Writer, console *reports.Console,
 ) (targets []target.Target, absent []reports.Target) {
+	ctx = target.WithNotice(ctx, func(text string) {
+		console.Event(reports.Event{Waiting: &reports.Target{Name: catalog.DefaultImage, Reason: text}})
+	})
 	for _, found := range catalog.Discover(ctx, target.Env{}) {
 		if found.Note != "" {
 			fmt.Fprintf(out, "note     %s %s\n", found.Spec, found.Note)

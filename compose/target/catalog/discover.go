@@ -1,10 +1,8 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/docker"
@@ -15,8 +13,6 @@ const (
 	DefaultImage = "docker:redis:7.4"
 	// PackedImage replaces DefaultImage if that is not available.
 	PackedImage = "docker:packed"
-	// discoverPullTimeout limits the download of an image that the user did not ask for.
-	discoverPullTimeout = 30 * time.Second
 )
 
 // Found is a target for a run without --target.
@@ -32,7 +28,6 @@ type Found struct {
 // Discover returns the targets for a run without --target: always the reference, redis-server if it is on the PATH, and
 // a container if a Docker engine answers. Unavailable ones are included, with the reason.
 func Discover(ctx context.Context, env target.Env) []Found {
-	env.PullTimeout = cmp.Or(env.PullTimeout, discoverPullTimeout)
 	return []Found{probe(ctx, "reference", env), probe(ctx, "redis-server", env), discoverImage(ctx, env)}
 }
 

@@ -1,5 +1,6 @@
 // Package docker runs container images as targets: `docker:redis:7.4`, `docker:valkey/valkey:8`, or `docker:packed` for
-// the redis-server of this machine in an image, which needs no registry.
+// the redis-server of this machine in an image, which needs no registry. Environment variables may follow the name:
+// `docker:bitnami/redis ALLOW_EMPTY_PASSWORD=yes`.
 //
 // An image must run a server that takes redis-server's arguments. They replace the arguments of its CMD, and its
 // ENTRYPOINT is kept. The server's files are in a folder created for it, in the image's working directory.
@@ -21,11 +22,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/internal/shell"
 )
 
 // packedName in place of an image means the redis-server of this machine.
@@ -33,9 +36,10 @@ const packedName = "packed"
 
 // Target starts nodes of one image.
 type Target struct {
-	spec  string
-	image string // as the user wrote it
-	env   target.Env
+	spec      string
+	image     string            // as the user wrote it
+	variables map[string]string // for the environment of its containers
+	env       target.Env
 
 	mutex            sync.Mutex // guards the fields below, which are set by the first caller that needs them
 	engine           *engine
@@ -46,14 +50,26 @@ type Target struct {
 	publish          bool // use published ports even if the host's network would work; for tests
 }
 
-// New makes the target of an image, the part of spec after "docker:".
+// New makes the target of an image. The part of spec after "docker:" is its name, and any number of NAME=VALUE.
 func New(spec, image string, env target.Env) (*Target, error) {
-	if image == "" || strings.ContainsAny(image, " \t") {
-		return nil, fmt.Errorf("%s: expected an image name, such as docker:redis:7.4 or docker:%s", spec,
-			packedName)
+	words, err := shell.Split(image)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", spec, err)
+	}
+	if len(words) == 0 || words[0] == "" || strings.ContainsAny(words[0], "= \t") {
+		return nil, fmt.Errorf("%s: expected an image name, such as docker:redis:7.4 or docker:%s", spec, packedName)
+	}
+	variables := map[string]string{}
+	for _, word := range words[1:] {
+		name, value, found := strings.Cut(word, "=")
+		if !found || name == "" || strings.HasPrefix(name, "-") {
+			return nil, fmt.Errorf("%s: expected NAME=VALUE for an environment variable after the image, not %q",
+				spec, word)
+		}
+		variables[name] = value
 	}
 	env.PullTimeout = cmp.Or(env.PullTimeout, target.DefaultPullTimeout)
-	return &Target{spec: spec, image: image, env: env}, nil
+	return &Target{spec: spec, image: words[0], variables: variables, env: env}, nil
 }
 
 // Spec implements target.Target.
@@ -83,9 +99,12 @@ func (t *Target) prepare(ctx context.Context) (err error) {
 		t.engine = e
 	}
 	if t.found == nil {
-		t.found, err = t.findImage(ctx, t.engine)
+		if t.found, err = t.findImage(ctx, t.engine); err != nil {
+			return err
+		}
+		t.found.variables = t.variables
 	}
-	return err
+	return nil
 }
 
 // Describe implements target.Describer.
@@ -118,7 +137,7 @@ func (t *Target) Start(ctx context.Context, topology target.Topology) (target.Cl
 			return nil, errors.Join(err, removeDir(topology.Dir))
 		}
 	}
-	if topology.BusElsewhere {
+	if topology.BusElsewhere && h == nil {
 		reason := "containers only publish the default bus port, the client port plus 10000"
 		return nil, errors.Join(&target.Unavailable{Reason: reason}, removeDir(topology.Dir))
 	}
@@ -248,6 +267,12 @@ func (c *Cluster) startOnce(ctx context.Context, topology target.Topology) error
 	options = target.Merge(options, topology.Options)
 	for i, port := range c.ports[len(c.ports)-topology.Nodes:] {
 		n := newNode(c, topology.Name(i), port, options)
+		if topology.BusElsewhere {
+			if err := port.MoveBus(); err != nil {
+				return err
+			}
+			n.options[target.BusPortOption] = strconv.Itoa(port.Bus())
+		}
 		if err := n.announce(topology.Front); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package docker
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"strings"
 	"testing"
@@ -216,10 +217,19 @@ func TestImageThatEndsAtOnce(t *testing.T) {
 }
 
 func TestNewRefuses(t *testing.T) {
-	for _, image := range []string{"", "redis 7"} {
+	for _, image := range []string{"", "redis 7", "A=1 redis", "redis =1", "redis --env=A", `redis A="1`} {
 		if _, err := New("docker:"+image, image, target.Env{}); err == nil {
 			t.Errorf("image %q was accepted", image)
 		}
+	}
+}
+
+func TestVariablesFollowTheImage(t *testing.T) {
+	const text = `bitnami/redis:7.4 A=yes FLAGS="--x y=z" EMPTY=`
+	images, err := New("docker:"+text, text, target.Env{})
+	want := map[string]string{"A": "yes", "FLAGS": "--x y=z", "EMPTY": ""}
+	if err != nil || images.image != "bitnami/redis:7.4" || !maps.Equal(images.variables, want) {
+		t.Errorf("got %+v, %v", images, err)
 	}
 }
 

@@ -7,12 +7,14 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"path"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
+	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 	"github.com/testcontainers/testcontainers-go/log"
@@ -64,6 +66,7 @@ func connect(ctx context.Context) (*engine, error) {
 		return nil, noEngine(c.err)
 	}
 	e := &engine{provider: c.provider, client: c.provider.Client()}
+	e.provider.SetClient(unmirrored{e.client})
 	if err := e.check(ctx); err != nil {
 		return nil, errors.Join(err, e.close())
 	}
@@ -125,6 +128,7 @@ type image struct {
 	entrypoint []string // the engine puts it before the command
 	command    []string // what precedes the options
 	labels     map[string]string
+	variables  map[string]string // what the user adds to its environment
 }
 
 // inspect returns nil without an error if the image is not there.
@@ -154,21 +158,26 @@ func (e *engine) inspect(ctx context.Context, name string) (*image, error) {
 	return i, nil
 }
 
-func (e *engine) imageOrPull(ctx context.Context, name string, limit time.Duration) (*image, error) {
-	if i, err := e.inspect(ctx, name); i != nil || err != nil {
-		return i, err
+// create creates a container of an image.
+func (e *engine) create(
+	ctx context.Context, i *image, wanted testcontainers.ContainerRequest,
+) (testcontainers.Container, error) {
+	wanted.Image, wanted.Env = i.id, target.Merge(i.variables, wanted.Env)
+	wanted.ConfigModifier = func(c *container.Config) { c.Image = i.id } // without the prefix of a mirror
+	return e.provider.CreateContainer(ctx, wanted)
+}
+
+// unmirrored is the client for testcontainers, which puts the prefix of a mirror even before the id of an image, and
+// would pull that name if it did not find it.
+type unmirrored struct{ client.APIClient }
+
+func (u unmirrored) ImageInspect(
+	ctx context.Context, name string, options ...client.ImageInspectOption,
+) (client.ImageInspectResult, error) {
+	if id := path.Base(name); strings.HasPrefix(id, "sha256:") {
+		name = id
 	}
-	pulling, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	if err := e.provider.PullImage(pulling, name); err != nil {
-		return nil, &target.Unavailable{Reason: fmt.Sprintf(
-			"image %s is not on this machine and could not be pulled within %v: %v", name, limit, err)}
-	}
-	i, err := e.inspect(ctx, name)
-	if i == nil && err == nil {
-		err = fmt.Errorf("image %s is missing after pulling it", name)
-	}
-	return i, err
+	return u.APIClient.ImageInspect(ctx, name, options...)
 }
 
 // reaperImage is the image with which testcontainers removes the containers of a crashed run.

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/containerd/errdefs"
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/client"
 
@@ -88,8 +89,7 @@ func (n *Node) shareFolder() error {
 		return nil
 	}
 	n.hasFolder = true
-	// Chmod because of the umask.
-	return errors.Join(os.MkdirAll(n.ownFolder(), everybodysFolder), os.Chmod(n.ownFolder(), everybodysFolder))
+	return errors.Join(makeShared(n.cluster.shared(n.port)), makeShared(n.ownFolder()))
 }
 
 // emptyFolders removes the nodes' files from bind mounts. If the server ran as another user, only the engine may be
@@ -137,6 +137,7 @@ func (n *Node) makeFolder(ctx context.Context) error {
 	}
 	err := n.put(ctx, &tar.Header{Typeflag: tar.TypeDir, Name: n.dir(), Mode: everybodysFolder}, nil)
 	n.hasFolder = err == nil
+	n.isWiped.Store(err != nil)
 	return err
 }
 
@@ -145,6 +146,7 @@ func (n *Node) Wipe(ctx context.Context) error {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	n.hasFolder = false
+	n.isWiped.Store(true)
 	return n.put(ctx, &tar.Header{Name: n.dir(), Mode: everybodysFile}, nil)
 }
 
@@ -183,6 +185,9 @@ func (n *Node) WriteNodesConf(text string) error { return n.WriteFile(n.nodesCon
 
 // ReadFile implements target.FileEditor.
 func (n *Node) ReadFile(name string) ([]byte, error) {
+	if n.isWiped.Load() {
+		return nil, fmt.Errorf("%s of node %s: %w", name, n.name, fs.ErrNotExist)
+	}
 	if n.cluster.sharesFiles() {
 		content, err := os.ReadFile(filepath.Join(n.ownFolder(), name))
 		if !errors.Is(err, fs.ErrPermission) {
@@ -192,6 +197,9 @@ func (n *Node) ReadFile(name string) ([]byte, error) {
 	text, err := n.read(func(ctx context.Context) (io.ReadCloser, error) {
 		return n.container.CopyFileFromContainer(ctx, path.Join(n.dir(), name))
 	})
+	if errdefs.IsNotFound(err) {
+		err = fs.ErrNotExist
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s of node %s: %w", name, n.name, err)
 	}
@@ -206,6 +214,11 @@ func (n *Node) WriteFile(name string, content []byte) error {
 		return fmt.Errorf("node %s is running and would overwrite its %s", n.name, name)
 	}
 	return n.putFile(context.Background(), name, content)
+}
+
+// WhyNoConfigFile says why scenarios cannot rewrite or edit the node's redis.conf, even if the image has one.
+func (n *Node) WhyNoConfigFile() string {
+	return "a node with a container of its own gets its settings as arguments, not in a configuration file"
 }
 
 func (n *Node) dir() string       { return n.options[target.DirOption] }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -24,6 +25,7 @@ type host struct {
 	answerLimit time.Duration // time limit for its first answer; 0 once it has answered
 	sharesFiles bool          // the engine sees our files
 	knowsDebug  bool          // the server has target.DebugOption
+	ownConfig   bool          // the image starts the server with a configuration file of its own
 }
 
 // Time limits for a busy machine. They are only reached if the engine has another network.
@@ -85,7 +87,17 @@ func (t *Target) probeHost(ctx context.Context, h *host) (err error) {
 	if h.knowsDebug, err = n.knowsDebug(ctx); err != nil {
 		return err
 	}
+	if h.ownConfig, err = n.hasConfigFile(ctx); err != nil {
+		return err
+	}
 	return n.reachesUs(ctx)
+}
+
+var configFile = regexp.MustCompile(`(?m)^config_file:\S`)
+
+func (n *Node) hasConfigFile(ctx context.Context) (bool, error) {
+	reply, err := target.Ask(ctx, n.Addr(), "INFO", "server")
+	return configFile.MatchString(reply.Text), err
 }
 
 // reachesUs makes the node connect to a port of this process with CLUSTER MEET.

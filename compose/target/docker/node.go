@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/mount"
@@ -29,8 +30,9 @@ type Node struct {
 	port    *target.Port
 	options map[string]string
 
-	announced, announcedBus int  // ports that its front announces, or 0
-	hasFolder               bool // its folder exists: created, and not wiped since
+	announced, announcedBus int         // ports that its front announces, or 0
+	hasFolder               bool        // its folder exists: created, and not wiped since
+	isWiped                 atomic.Bool // a file is in the place of its folder
 
 	mutex     sync.Mutex // serializes the abilities
 	container testcontainers.Container
@@ -187,7 +189,6 @@ func (n *Node) createContainer(ctx context.Context) (err error) {
 		return fmt.Errorf("creating the container of node %s: %w", n.name, context.Cause(ctx))
 	}
 	wanted := testcontainers.ContainerRequest{
-		Image:  n.cluster.image.id,
 		Cmd:    slices.Concat(n.cluster.image.command, n.arguments()),
 		Labels: map[string]string{ownerLabel: n.cluster.owner(), "org.clusterspec.node": n.name},
 	}
@@ -196,7 +197,7 @@ func (n *Node) createContainer(ctx context.Context) (err error) {
 	}
 	wanted.HostConfigModifier = n.configure
 	err = n.request(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
-		n.container, err = n.cluster.engine.provider.CreateContainer(ctx, wanted)
+		n.container, err = n.cluster.engine.create(ctx, n.cluster.image, wanted)
 		return err
 	})
 	if err != nil {

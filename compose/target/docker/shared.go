@@ -23,8 +23,8 @@ import (
 // Most engines take longer to start and stop a container than most scenarios take in total. So if the engine shares
 // this machine's network and files, the nodes of many clusters are processes in one shared container. This program,
 // mounted into the container, starts and stops them there: see package keeper. It has to be statically linked to run in
-// any image, as `make bin` builds it, and Go without a C compiler. If it cannot run there, or if nodes need disks of
-// their own, each node gets a container.
+// any image, as `make bin` builds it, and Go without a C compiler. If it cannot run there, if nodes need disks of
+// their own, or if the image has a configuration file that all would write to, each node gets a container.
 
 // keeperPath is the path of this program in the shared container.
 const keeperPath = "/clusterspec-keeper"
@@ -59,7 +59,7 @@ var errNotShared = errors.New("the nodes of a cluster cannot share a container h
 
 // startShared starts a cluster in a shared container, or returns errNotShared.
 func (t *Target) startShared(ctx context.Context, h *host, topology target.Topology) (target.Cluster, error) {
-	if !h.sharesFiles || topology.OwnDisks || t.sharedContainers.failed() {
+	if !h.sharesFiles || h.ownConfig || topology.OwnDisks || t.sharedContainers.failed() {
 		return nil, errNotShared
 	}
 	joined, err := t.enter(plain(ctx), h, topology)
@@ -197,7 +197,7 @@ func makeShared(folder string) error {
 func (h *sharedContainer) start(ctx context.Context, i *image, mounts []mount.Mount) error {
 	socket := filepath.Join(h.folder, "keeper")
 	wanted := testcontainers.ContainerRequest{
-		Image: i.id, Entrypoint: []string{keeperPath}, Env: map[string]string{keeper.Variable: socket},
+		Entrypoint: []string{keeperPath}, Env: map[string]string{keeper.Variable: socket},
 		Labels: map[string]string{ownerLabel: owner(h.port.Number)},
 		HostConfigModifier: func(host *container.HostConfig) {
 			host.LogConfig = container.LogConfig{Type: "json-file"}
@@ -207,7 +207,7 @@ func (h *sharedContainer) start(ctx context.Context, i *image, mounts []mount.Mo
 	}
 	var made testcontainers.Container
 	err := h.engine.request(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
-		if made, err = h.engine.provider.CreateContainer(ctx, wanted); err != nil {
+		if made, err = h.engine.create(ctx, i, wanted); err != nil {
 			return err
 		}
 		return made.Start(ctx)

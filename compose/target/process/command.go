@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/internal/shell"
 )
 
 // command is a command line with its placeholders.
@@ -25,7 +26,7 @@ type command struct {
 	plain bool            // it had no placeholder, so {options} was added
 
 	needsWorkDir atomic.Bool // the program only starts in the harness's working directory
-	noWorkDir    bool        // never try that directory
+	inImage      bool        // it runs in a container, after the entry point of the image
 }
 
 var placeholder = regexp.MustCompile(`\{[a-z]+\}|\{topology\.[a-z]+\}`)
@@ -38,7 +39,7 @@ var known = []string{
 }
 
 func parseCommand(line string) (*command, error) {
-	words, err := splitWords(line)
+	words, err := shell.Split(line)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (c *command) rewrites() bool {
 
 // mayNeedWorkDir reports whether a program that ended at once may need the harness's working directory.
 func (c *command) mayNeedWorkDir() bool {
-	return !c.noWorkDir && !isRedis(c.words[0]) && !c.needsWorkDir.Load()
+	return !c.inImage && !isRedis(c.words[0]) && !c.needsWorkDir.Load()
 }
 
 // advice is a hint for the user whose program did not start, if it may not understand redis-server's options.
@@ -234,39 +235,4 @@ func needsDebugOption(ctx context.Context, program string) bool {
 func isRedis(program string) bool {
 	name := filepath.Base(program)
 	return strings.HasPrefix(name, "redis-server") || strings.HasPrefix(name, "valkey-server")
-}
-
-// splitWords splits at spaces outside quotes. Inside double quotes a backslash escapes a quote or a backslash.
-func splitWords(line string) ([]string, error) {
-	var words []string
-	var word strings.Builder
-	inWord, quote := false, byte(0)
-	for i := 0; i < len(line); i++ {
-		c := line[i]
-		switch {
-		case quote == '"' && c == '\\' && i+1 < len(line) && (line[i+1] == '"' || line[i+1] == '\\'):
-			i++
-			word.WriteByte(line[i])
-		case quote != 0 && c == quote:
-			quote = 0
-		case quote == 0 && (c == '"' || c == '\''):
-			quote, inWord = c, true
-		case quote == 0 && (c == ' ' || c == '\t'):
-			if inWord {
-				words = append(words, word.String())
-				word.Reset()
-				inWord = false
-			}
-		default:
-			word.WriteByte(c)
-			inWord = true
-		}
-	}
-	if quote != 0 {
-		return nil, fmt.Errorf("quote %c is not closed in %q", quote, line)
-	}
-	if inWord {
-		words = append(words, word.String())
-	}
-	return words, nil
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/internal/shell"
 )
 
 func TestParseCommandRefuses(t *testing.T) {
@@ -45,7 +46,7 @@ func TestSplitWords(t *testing.T) {
 		`"a \" \\ \n" '\"'`:   {`a " \ \n`, `\"`},
 		`C:\servers\s.exe -p`: {`C:\servers\s.exe`, "-p"},
 	} {
-		got, err := splitWords(line)
+		got, err := shell.Split(line)
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%q: got %q, %v, want %q", line, got, err, want)
 		}

@@ -21,9 +21,6 @@ import (
 // pollInterval is the interval for checking what the system does not report by itself.
 const pollInterval = time.Millisecond
 
-// worldWritable lets a server in a container write a file as any user.
-const worldWritable = 0o666
-
 // Node is one process and its place in the cluster, which stays after a kill. It implements all abilities.
 type Node struct {
 	name    string
@@ -158,34 +155,6 @@ func (n *Node) Log() (string, error) {
 	return string(text), err
 }
 
-// NodesConf implements target.ConfReader.
-func (n *Node) NodesConf() (string, error) {
-	text, err := n.ReadFile(n.options["cluster-config-file"])
-	return string(text), err
-}
-
-// WriteNodesConf implements target.ConfWriter.
-func (n *Node) WriteNodesConf(text string) error {
-	return n.WriteFile(n.options["cluster-config-file"], []byte(text))
-}
-
-// ReadFile implements target.FileEditor.
-func (n *Node) ReadFile(name string) ([]byte, error) { return os.ReadFile(filepath.Join(n.dir, name)) }
-
-// WriteFile implements target.FileEditor.
-func (n *Node) WriteFile(name string, content []byte) error {
-	n.mutex.Lock()
-	defer n.mutex.Unlock()
-	if n.isRunning() && name != target.UsersFile {
-		return fmt.Errorf("node %s is running and would overwrite its %s", n.name, name)
-	}
-	file := filepath.Join(n.dir, name)
-	if err := n.cluster.host.Remove(file); err != nil {
-		return err
-	}
-	return errors.Join(os.WriteFile(file, content, worldWritable), os.Chmod(file, worldWritable))
-}
-
 func (n *Node) logFile() string  { return filepath.Join(n.cluster.dir, n.name+".log") }
 func (n *Node) confFile() string { return filepath.Join(n.cluster.dir, n.name+".conf") }
 
@@ -268,10 +237,8 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.cluster.host.MakeFolder(n.dir); err != nil { // it may have been wiped
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
-	if n.command.rewrites() {
-		if err := makeFile(filepath.Join(n.dir, target.ConfigFile)); err != nil {
-			return fmt.Errorf("node %s: %w", n.name, err)
-		}
+	if err := n.prepareConfigFile(); err != nil {
+		return fmt.Errorf("node %s: %w", n.name, err)
 	}
 	args := append([]string{n.program}, n.command.expand(n, options)...)
 	err := n.startIn(ctx, n.dir, args)
@@ -292,19 +259,6 @@ func (n *Node) start(ctx context.Context) error {
 	known := access.Of(ctx)
 	return fmt.Errorf("node %s did not start: %w\nIts command line was: %s%s\n%s",
 		n.name, err, known.HideIn(strings.Join(args, " ")), n.command.advice(), known.HideIn(target.LogEnds(log)))
-}
-
-// makeFile creates an empty file that every user may write, since a server in a container may run as any, unless the
-// file exists.
-func makeFile(path string) error {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL, worldWritable)
-	if errors.Is(err, os.ErrExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	return errors.Join(file.Close(), os.Chmod(path, worldWritable))
 }
 
 // startIn starts the process in a folder, or in the harness's working directory if the program is known to need that.
@@ -391,7 +345,7 @@ func (n *Node) awaitEnd(ctx context.Context) error {
 	}
 	for deadline := time.Now().Add(releaseLimit); !n.port.Free(); time.Sleep(pollInterval) {
 		if time.Now().After(deadline) {
-			return fmt.Errorf("node %s has ended, but %s is still in use: a server must not leave its process group",
+			return fmt.Errorf("node %s has ended, but %s is still in use: a server must stay in the foreground",
 				n.name, n.port.Addr())
 		}
 	}

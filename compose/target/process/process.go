@@ -11,7 +11,7 @@
 //   - accept redis-server's options, if the command line has no placeholder;
 //   - answer PING with PONG once it is ready, in cluster mode, without keys and without knowing other nodes;
 //   - print its log;
-//   - stay in its process group, so that signals reach all of its processes.
+//   - stay in the foreground, so that signals reach all of its processes.
 //
 // If it writes nodes.conf to {dir} in Redis's format, the scenarios about that file apply to it. Without {options} and
 // {conf}, further options of a scenario are set by CONFIG SET; if the program refuses that, the scenario is
@@ -144,7 +144,7 @@ func (t *Target) start(
 func StartOn(
 	ctx context.Context, h Host, program []string, options map[string]string, topology target.Topology,
 ) (target.Cluster, error) {
-	command := &command{words: append(program, "{options}"), uses: map[string]bool{"{options}": true}, noWorkDir: true}
+	command := &command{words: append(program, "{options}"), uses: map[string]bool{"{options}": true}, inImage: true}
 	c := &Cluster{dir: topology.Dir, host: h}
 	if err := h.MakeFolder(c.dir); err != nil { // the logs are there
 		return nil, errors.Join(err, c.Close())

@@ -92,6 +92,8 @@ func (s *spawner) Start(args []string, dir, logFile string) (Process, error) {
 type child struct {
 	cmd  *exec.Cmd
 	done chan struct{} // closed when the process has ended
+
+	family
 }
 
 // PID implements Process.

@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/clusterspec/clusterspec/compose/target/internal/proc"
 )
 
 // childAttributes gives the child a process group of its own, and kills it if this process ends in any way.
@@ -16,33 +19,60 @@ func childAttributes() *syscall.SysProcAttr {
 
 // Paused implements Process. After SIGSTOP each thread stops when it notices, and may still answer a client before.
 func (c *child) Paused() bool {
-	group := strconv.Itoa(c.PID())
+	groups := c.groups()
 	processes, _ := filepath.Glob("/proc/[0-9]*/stat")
 	for _, file := range processes {
-		if _, of := threadState(file); of != group {
-			continue
-		}
-		threads, _ := filepath.Glob(filepath.Join(filepath.Dir(file), "task/*/stat"))
-		for _, thread := range threads {
-			if state, of := threadState(thread); of == group && !strings.Contains("TtZX", state) {
-				return false
-			}
+		if _, group := threadState(file); slices.Contains(groups, group) &&
+			hasThreadOutside(filepath.Dir(file), group, stopped+ended) {
+			return false
 		}
 	}
 	return true
 }
 
+// States of a thread in proc(5).
+const (
+	stopped = "Tt"
+	ended   = "ZX"
+)
+
+func (s stray) isAlive() bool { return hasThreadOutside(procDir(s.pid), s.group, ended) }
+
+// hasThreadOutside reports whether a process is in a group, and has a thread in none of the states.
+func hasThreadOutside(dir string, group int, states string) bool {
+	threads, _ := filepath.Glob(filepath.Join(dir, "task/*/stat"))
+	return slices.ContainsFunc(threads, func(thread string) bool {
+		state, of := threadState(thread)
+		return of == group && !strings.Contains(states, state)
+	})
+}
+
+// straysBelow lists the descendants of a process that are not in a group. It leaves out those that have joined ours.
+func straysBelow(pid, group int) (found []stray) {
+	for _, child := range proc.Children(pid) {
+		_, of := threadState(filepath.Join(procDir(child), "stat"))
+		if of > 1 && of != group && of != syscall.Getpgrp() {
+			found = append(found, stray{child, of})
+		}
+		found = append(found, straysBelow(child, group)...)
+	}
+	return found
+}
+
+func procDir(pid int) string { return "/proc/" + strconv.Itoa(pid) }
+
 // threadState returns state and process group from a stat file (proc(5)): "pid (name) state ppid pgrp ...". Both are
-// empty if the thread is gone.
-func threadState(file string) (state, group string) {
+// zero if the thread is gone.
+func threadState(file string) (state string, group int) {
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return "", ""
+		return "", 0
 	}
 	const stateField, groupField = 0, 2 // after the name, which may contain anything
 	fields := bytes.Fields(text[bytes.LastIndexByte(text, ')')+1:])
 	if len(fields) <= groupField {
-		return "", ""
+		return "", 0
 	}
-	return string(fields[stateField]), string(fields[groupField])
+	group, _ = strconv.Atoi(string(fields[groupField]))
+	return string(fields[stateField]), group
 }

@@ -54,9 +54,16 @@ func serve(port string) {
 }
 
 // Each thread notices SIGSTOP at its own time. A paused server must be silent from the moment Pause returns.
+// That also holds below a program that gives the server a process group of its own, as tini does.
 func TestPauseStopsEveryThread(t *testing.T) {
 	t.Setenv(asServer, "1")
-	line := os.Args[0] + " {port}"
+	t.Run("alone", func(t *testing.T) { testPause(t, os.Args[0]+" {port}") })
+	t.Run("in another group", func(t *testing.T) {
+		testPause(t, "setsid --fork --wait "+os.Args[0]+" {port}")
+	})
+}
+
+func testPause(t *testing.T, line string) {
 	server, err := New("exec:"+line, line)
 	if err != nil {
 		t.Fatal(err)
@@ -97,6 +104,9 @@ func TestPauseStopsEveryThread(t *testing.T) {
 		if err := n.Resume(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if err := n.Kill(t.Context()); err != nil { // it waits until the port is free
+		t.Error(err)
 	}
 }
 

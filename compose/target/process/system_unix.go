@@ -9,3 +9,8 @@ func childAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgi
 
 // Paused implements Process. BSD kernels stop the process before kill returns.
 func (c *child) Paused() bool { return true }
+
+// straysBelow finds none: only Linux lists the children of a process.
+func straysBelow(pid, group int) []stray { return nil }
+
+func (stray) isAlive() bool { return false }

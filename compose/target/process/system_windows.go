@@ -10,6 +10,9 @@ func childAttributes() *syscall.SysProcAttr { return nil }
 
 func (c *child) Kill() error { return c.cmd.Process.Kill() }
 
+// family is empty: descendants are not followed.
+type family struct{}
+
 // killLeftover does nothing: there are no process groups.
 func (c *child) killLeftover() {}
 

@@ -1,7 +1,9 @@
 package invariant
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"github.com/clusterspec/clusterspec/compose/target"
@@ -18,8 +20,11 @@ func MatchesNodesConf(v *cluster.View) error {
 		return nil
 	}
 	text, err := reader.NodesConf()
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // it was wiped, or the server has none, which the report lists among what the target lacks
+	}
 	if err != nil {
-		return nil // other servers may store it elsewhere; only scenarios about nodes.conf require the file
+		return fmt.Errorf("reading nodes.conf of node %s: %w", v.Of.Name, err)
 	}
 	lines, vars, err := wire.ParseNodesConf(text)
 	if err != nil {

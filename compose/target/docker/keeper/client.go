@@ -2,6 +2,7 @@ package keeper
 
 import (
 	"errors"
+	"io/fs"
 	"net"
 	"net/rpc"
 	"os"
@@ -41,9 +42,13 @@ func (h *Host) Start(args []string, dir, logFile string) (process.Process, error
 	return started, nil
 }
 
-// MakeFolder implements process.Host. The server may run as any user of the container.
+// MakeFolder implements process.Host. The server may run as any user of the container, and an entry point may
+// have given it the folder.
 func (h *Host) MakeFolder(path string) error {
 	const worldWritable = 0o777
+	if found, err := os.Stat(path); err == nil && found.IsDir() && found.Mode().Perm() == worldWritable {
+		return nil
+	}
 	return errors.Join(os.MkdirAll(path, worldWritable), os.Chmod(path, worldWritable)) // whatever the umask
 }
 
@@ -53,6 +58,20 @@ func (h *Host) Remove(path string) error {
 		return nil
 	}
 	return h.calls.Call("Keeper.Remove", path, nil)
+}
+
+// ReadFile reads a file with the keeper's permissions.
+func (h *Host) ReadFile(path string) (content []byte, err error) {
+	err = h.calls.Call("Keeper.ReadFile", path, &content)
+	if err == rpc.ServerError(fs.ErrNotExist.Error()) {
+		return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrNotExist}
+	}
+	return content, err
+}
+
+// WriteFile creates a file with the keeper's permissions. Any user of the container may change it.
+func (h *Host) WriteFile(path string, content []byte) error {
+	return h.calls.Call("Keeper.WriteFile", file{path, content}, nil)
 }
 
 // remote is a process in the container.

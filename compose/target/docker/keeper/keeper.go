@@ -8,6 +8,7 @@ package keeper
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/rpc"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/target/internal/proc"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 )
 
@@ -23,6 +25,8 @@ const Variable = "CLUSTERSPEC_KEEPER"
 
 // acceptLimit is how long the keeper waits for its harness, which may have ended.
 const acceptLimit = time.Minute
+
+const worldWritable = 0o666
 
 func init() {
 	socket := os.Getenv(Variable)
@@ -42,7 +46,7 @@ func serve(socket string) error {
 	if err != nil {
 		return err
 	}
-	const worldWritable = 0o666 // the harness may be another user; the socket's folder is closed to others
+	// The harness may be another user; the socket's folder is closed to others.
 	if err := os.Chmod(socket, worldWritable); err != nil {
 		return err
 	}
@@ -80,13 +84,13 @@ func (k *Keeper) Start(p Program, pid *int) error {
 		return err
 	}
 	p.Args[0] = path
+	k.mutex.Lock() // or reapOrphans could take the process for one
+	defer k.mutex.Unlock()
 	running, err := k.host.Start(p.Args, p.Dir, p.Log)
 	if err != nil {
 		return err
 	}
 	*pid = running.PID()
-	k.mutex.Lock()
-	defer k.mutex.Unlock()
 	k.started[*pid] = running
 	return nil
 }
@@ -113,7 +117,18 @@ func (k *Keeper) Await(pid int, how *string) error {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	delete(k.started, pid)
+	k.reapOrphans()
 	return nil
+}
+
+// reapOrphans waits for the processes that have lost their parent, such as a server that was killed together with its
+// init. They become children of the keeper, which is the container's first process.
+func (k *Keeper) reapOrphans() {
+	for _, pid := range proc.Children(os.Getpid()) {
+		if k.started[pid] == nil {
+			proc.Reap(pid)
+		}
+	}
 }
 
 // Kill, Terminate, Pause and Resume call the methods of process.Process. They do nothing to a process that has ended.
@@ -139,5 +154,24 @@ func (k *Keeper) Paused(pid int, paused *bool) error {
 	return err
 }
 
-// Remove removes a file or folder. The servers' files belong to the user that the keeper runs as.
+// Remove removes a file or folder. The keeper is root, or the user that the servers run as.
 func (k *Keeper) Remove(path string, _ *struct{}) error { return k.host.Remove(path) }
+
+// ReadFile reads a file. Errors are sent as text, so a missing file has exactly that of fs.ErrNotExist.
+func (k *Keeper) ReadFile(path string, content *[]byte) (err error) {
+	if *content, err = os.ReadFile(path); errors.Is(err, fs.ErrNotExist) {
+		return fs.ErrNotExist
+	}
+	return err
+}
+
+// file is an alias, since net/rpc refuses types with an unexported name.
+type file = struct {
+	Path    string
+	Content []byte
+}
+
+// WriteFile creates a file that any user may change.
+func (k *Keeper) WriteFile(f file, _ *struct{}) error {
+	return errors.Join(os.WriteFile(f.Path, f.Content, worldWritable), os.Chmod(f.Path, worldWritable))
+}

@@ -49,6 +49,14 @@ var fixedOptions = strings.Fields(`
 	tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-client-cert-file tls-client-key-file tls-cluster
 	tls-dh-params-file tls-key-file tls-port tls-replication`)
 
+// moduleOption matches the options of modules: MODULE.NAME, and those of the modules in the images of Redis 8.
+var moduleOption = regexp.MustCompile(`\.|^(bf|cf|json|search|ts)-`)
+
+// isChanged reports whether the steps give an option another value. Each module has rules of its own for its options.
+func isChanged(name string) bool {
+	return !slices.Contains(fixedOptions, name) && !moduleOption.MatchString(name)
+}
+
 // otherValues has valid values for the options with a special format, exactly as CONFIG GET returns them.
 var otherValues = map[string]string{
 	"array-slice-size": "8192",
@@ -112,7 +120,7 @@ func (t *topic) changeEveryOption(name string) error {
 	t.options = givenOptions{first, maps.Clone(first)}
 	var names []string
 	for name := range first {
-		if !slices.Contains(fixedOptions, name) {
+		if isChanged(name) {
 			names = append(names, name)
 		}
 	}
@@ -242,7 +250,7 @@ func (t *topic) setTogether(
 	err error) {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if !slices.Contains(fixedOptions, name) {
+		if isChanged(name) {
 			names = append(names, name)
 		}
 	}

@@ -1,7 +1,9 @@
 package config
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 
 	"github.com/cucumber/godog"
@@ -70,7 +72,10 @@ func (t *topic) editFile(name, file string, edit func(text string) string) error
 	if !is {
 		return &verdict.Unsupported{Reason: "the target cannot write files of a node"}
 	}
-	before, _ := editor.ReadFile(file)
+	before, err := editor.ReadFile(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("reading %s of node %s: %w", file, name, err)
+	}
 	if err := editor.WriteFile(file, []byte(edit(string(before)))); err != nil {
 		return fmt.Errorf("writing %s of node %s: %w", file, name, err)
 	}

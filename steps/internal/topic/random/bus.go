@@ -13,6 +13,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
 	"github.com/clusterspec/clusterspec/steps/internal/model"
@@ -293,10 +294,11 @@ func (run *busModelRun) checkView(m *model.Bus) error {
 	if err := run.t.CheckEqual(run.node.Name, linesNotIn(got, want), linesNotIn(want, got)); err != nil {
 		return err
 	}
-	if err := invariant.MatchesNodesConf(v); err != nil {
+	err = invariant.MatchesNodesConf(v)
+	if verdict.Of(err) == reports.Fail {
 		return run.t.Check(run.node.Name, false, err.Error(), "the same in nodes.conf")
 	}
-	return nil
+	return err
 }
 
 // linesNotIn formats the lines that others does not contain.

@@ -56,6 +56,8 @@ func (t *topic) readAppendOnlyFile(name string) (f appendOnlyFile, err error) {
 			return f, fmt.Errorf("the manifest of node %s has no increment: %q", name, manifest)
 		}
 		f.name = dir + string(last[1])
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return f, fmt.Errorf("reading the manifest of node %s: %w", name, err)
 	}
 	f.content, err = files.ReadFile(f.name)
 	return f, err

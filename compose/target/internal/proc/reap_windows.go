@@ -1,0 +1,4 @@
+package proc
+
+// Reap does nothing: Windows has no zombies.
+func Reap(int) {}
