@@ -45,7 +45,12 @@ func (m protocol) FollowSetSlot(now clock.Instant, s slot.Slot, change SlotChang
 		if p == m.self.Primary {
 			m.importing.remove(s)
 		}
+		old := m.owner[s]
 		m.bind(s, p)
+		if old != nil && old == m.self.Primary && old.slotCount == 0 && m.options.AllowReplicaMigration &&
+			p.IsPrimary() {
+			m.replicate(p) // as after a claim, which now would take nothing from our primary
+		}
 	}
 	m.slotSet()
 }

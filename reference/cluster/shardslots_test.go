@@ -5,6 +5,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/cluster"
+	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // TestOpenSlotsSurviveFailovers: replicas know the open slots of their primary, and both ends of a migration follow a
@@ -62,4 +63,21 @@ func TestOpenSlotsInSnapshot(t *testing.T) {
 		})
 		s.check(s.machine(3).OpenSlots() == text, "the replica has %q, want %q", s.machine(3).OpenSlots(), text)
 	})
+}
+
+// TestReplicaFollowsLastSlot: a replica that learns by SETSLOT of the loss of its primary's last slot follows it.
+func TestReplicaFollowsLastSlot(t *testing.T) {
+	l := startConnected(t, ofReplica)
+	options := l.m.Options()
+	options.ShardSlots = true
+	l.m.SetOptions(options, at(l.now))
+	for s := range slot.Slot(8192) {
+		if got := l.m.Myself().Primary.ID.String(); got != idA {
+			t.Fatalf("before slot %d has moved, the primary is %s", s, got)
+		}
+		l.m.FollowSetSlot(at(l.now), s, cluster.SlotOwned, idB)
+	}
+	if got := l.m.Myself().Primary.ID.String(); got != idB {
+		t.Errorf("the primary is %s", got)
+	}
 }

@@ -20,7 +20,8 @@
 //	args*, reply, errors     parsers of arguments; parts of replies; error replies
 //	blocking*                clients that wait: for a key, for a pause to end, for a key to be migrated
 //	dialect*, rename_command differences between releases of Redis and Valkey; the option rename-command
-//	defect*, inject          deliberate errors (defects.edits, and their helpers); errors that tests inject
+//	defect*, defects*        deliberate errors: helpers of the edits in defects.edits, and the code generated from them
+//	inject                   errors that tests of clients inject
 //
 // Keys of any type:
 //
