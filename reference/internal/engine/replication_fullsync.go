@@ -221,7 +221,9 @@ func (e *Engine) SendSnapshot(s *Session) int {
 		return 0
 	}
 	var chunk []byte
-	if f.snapshot.Continue(func() bool { return f.writer.Len() >= dumpChunkBytes || f.pace.isSlow() }) {
+	if f.snapshot.Continue(func() bool {
+		return f.writer.Len() >= dumpChunkBytes || f.pace.endsStep(f.total-f.snapshot.Left())
+	}) {
 		chunk, f.written = append(f.writer.Finish(), f.mark...), true
 		f.writer = nil
 	} else {

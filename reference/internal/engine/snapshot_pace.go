@@ -26,6 +26,10 @@ func (p *pace) isEarly(e *Engine, keys int) bool {
 // isSlow reports whether there is a delay.
 func (p *pace) isSlow() bool { return p.since > 0 }
 
+// endsStep reports whether a step has to end because it has reached another key. The elements of a large key do not
+// wait: a step for each would take as long as thousands of writes.
+func (p *pace) endsStep(keys int) bool { return p.isSlow() && keys > p.keys }
+
 // next returns when the next key may be written (mono).
 func (p *pace) next() clock.Millis {
 	if !p.isSlow() {

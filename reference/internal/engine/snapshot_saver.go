@@ -215,7 +215,9 @@ func (e *Engine) continueSave() {
 	}
 	run.handed = true
 	step := DumpStep{Run: run.id, Base: run.base.Name}
-	if run.snapshot.Continue(func() bool { return run.writer.Len() >= dumpChunkBytes || run.pace.isSlow() }) {
+	if run.snapshot.Continue(func() bool {
+		return run.writer.Len() >= dumpChunkBytes || run.pace.endsStep(run.total-run.snapshot.Left())
+	}) {
 		step.Data, step.Last = run.writer.Finish(), true
 	} else {
 		step.Data = run.writer.Take()
