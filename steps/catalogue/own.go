@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing/fstest"
@@ -23,6 +24,15 @@ type ownFeatures struct {
 // suiteData lists the files of a suite other than features.
 var suiteData = []string{"ladder.yaml", "profiles.yaml"}
 
+var (
+	// sideFile matches the files that macOS and Emacs put next to a file.
+	sideFile = regexp.MustCompile(`^\.[_#]`)
+	// misnamedFeature matches the names that a feature gets from a file dialog.
+	misnamedFeature = regexp.MustCompile(`(?i)\.feature(\.txt)?$`)
+	// lineEnd matches the line ends of other systems. Gherkin does not know a single CR.
+	lineEnd = regexp.MustCompile(`\r\n?`)
+)
+
 // OwnFeatures reads the .feature files below a folder. The ladder and the profiles come from other, unless the folder
 // has its own.
 func OwnFeatures(dir string, other fs.FS) fs.FS {
@@ -33,12 +43,19 @@ func OwnFeatures(dir string, other fs.FS) fs.FS {
 	}
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		isFeature := path.Ext(name) == ".feature"
-		if err != nil || entry.IsDir() || !isFeature && !slices.Contains(suiteData, name) {
+		switch {
+		case err != nil || entry.IsDir() || sideFile.MatchString(entry.Name()):
 			return err
+		case !isFeature && misnamedFeature.MatchString(name):
+			return fmt.Errorf("%s would not run; rename it so that it ends in .feature", name)
+		case !isFeature && !slices.Contains(suiteData, name):
+			return nil
 		}
 		text, err := userfile.Read(path.Join(dir, name))
 		if err == nil && isFeature {
 			found++
+			text = lineEnd.ReplaceAll(text, []byte("\n"))
+			err = checkNothingDropped(name, text)
 		}
 		own[name] = &fstest.MapFile{Data: text}
 		return err
