@@ -79,6 +79,9 @@ func (c *Console) Event(e Event) {
 		c.onColumn = max(c.onColumn, len(e.Target.Name))
 		fmt.Fprintf(c.out, "joined   %s%s\n", text.OneLine(e.Target.Name, 0),
 			text.After(" · ", text.OneLine(e.Target.Identity(), 0)))
+		if _, evidence, has := strings.Cut(text.Printable(e.Target.Reason), "\n"); has {
+			fmt.Fprintf(c.out, "         %s\n", strings.ReplaceAll(evidence, "\n", "\n         "))
+		}
 	case e.Target != nil:
 		state, verdict := e.Target.Absence()
 		fmt.Fprintf(c.out, "%s   %s%s\n", c.colour(verdict, state), text.OneLine(e.Target.Name, 0),
@@ -174,16 +177,16 @@ func (c *Console) unexpected(b *strings.Builder, r *Report) {
 }
 
 // explainAll prints the first results. Those that break the same invariant are one entry, since a single difference
-// between two replies of a server shows after most scenarios.
+// between two replies of a server shows after most scenarios. So are those without a cluster.
 func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 	alike := map[string]int{}
 	for i := range results {
-		alike[invariantOf(&results[i])]++
+		alike[sharedCause(&results[i])]++
 	}
 	shown, left, listed := 0, len(results), map[string]bool{}
 	for _, x := range results {
-		invariant := invariantOf(&x)
-		if listed[invariant] {
+		cause := sharedCause(&x)
+		if listed[cause] {
 			continue
 		}
 		if shown == maxUnexpectedShown {
@@ -193,11 +196,14 @@ func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 		c.explain(b, r, x)
 		shown++
 		left--
-		if others := alike[invariant] - 1; invariant != "" && others > 0 {
-			fmt.Fprintf(b, "     %-9s %s\n", "also",
-				text.Verb(others, "other case", "breaks", "break")+" this invariant")
+		if others := alike[cause] - 1; cause != "" && others > 0 {
+			also := text.Verb(others, "other case", "breaks", "break") + " this invariant"
+			if strings.HasPrefix(x.Failure.Message, notFormed) {
+				also = text.Verb(others, "other case", "has", "have") + " no cluster either"
+			}
+			fmt.Fprintf(b, "     %-9s %s\n", "also", also)
 			left -= others
-			listed[invariant] = true
+			listed[cause] = true
 		}
 	}
 }
@@ -205,8 +211,14 @@ func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 // varying matches what differs between two violations of the same invariant.
 var varying = regexp.MustCompile(`\bnode \S+|\d+`)
 
-// invariantOf describes the invariant that a result breaks, or is empty.
-func invariantOf(x *Result) string {
+// notFormed begins the message of a case whose cluster did not form.
+const notFormed = "the cluster did not form"
+
+// sharedCause describes the invariant that a result breaks, or why its cluster did not form, or is empty.
+func sharedCause(x *Result) string {
+	if x.Failure != nil && strings.HasPrefix(x.Failure.Message, notFormed) {
+		return x.Target + " " + varying.ReplaceAllString(text.FirstLine(x.Failure.Message), "")
+	}
 	if x.Failure == nil || !strings.HasPrefix(x.Failure.Message, "invariant: ") {
 		return ""
 	}

@@ -21,6 +21,7 @@
 // # Targets
 //
 //	target_examine.go       finds out which server a target is; target_name.go names it
+//	target_crashes.go       reports and restarts a server that crashes while it is examined
 //	target_abilities.go     checks the abilities of @needs: tags
 //	target_commands_*       the commands that a scenario needs, and which of them the server lacks
 //	target_permission.go    what a scenario would do to a cluster that the harness did not start

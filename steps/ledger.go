@@ -3,6 +3,7 @@ package steps
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -21,6 +22,8 @@ type ledger struct {
 	order    catalogue.Catalogue
 	pickles  map[string]*catalogue.Scenario // those that run, by their id in godog
 	progress *progress
+	// isInterrupted reports whether the run has been interrupted; nil: never.
+	isInterrupted func() bool
 
 	mutex   sync.Mutex
 	entries map[string]*entry // by scenario id
@@ -154,6 +157,9 @@ func (l *ledger) finish() {
 func (l *ledger) close(e *entry) {
 	e.done = true
 	e.result.DurationMillis = time.Since(e.result.Started).Milliseconds()
+	if e.failed != nil && l.isInterrupted != nil && l.isInterrupted() {
+		e.interrupt()
+	}
 	e.result.Verdict, e.result.Reason = e.verdict()
 	l.profile.Excuse(&e.result)
 	if e.result.Verdict != reports.Fail {
@@ -163,6 +169,17 @@ func (l *ledger) close(e *entry) {
 		e.result.Lacking = lackIn(&e.result, e.failed)
 	}
 	l.progress.report(e)
+}
+
+// interrupt withdraws what ended the scenario. The signal cancels its requests and reaches its tools too, so the error
+// says nothing about the server.
+func (e *entry) interrupt() {
+	e.failed = verdict.ErrInterrupted
+	for i := range e.result.Steps {
+		if step := &e.result.Steps[i]; step.Error != "" {
+			step.Verdict, step.Error = reports.NotRun, e.failed.Error()
+		}
+	}
 }
 
 func (e *entry) verdict() (reports.Verdict, string) {
@@ -194,6 +211,7 @@ func (e *entry) evidence(step *reports.Step, err error) *reports.Failure {
 	}
 	var seen *verdict.Failure
 	if errors.As(err, &seen) {
+		f.Step, _, _ = strings.Cut(f.Step, "\n") // the failure names the row of the table
 		f.Expected, f.Got, f.Node, f.Request = seen.Want, seen.ShownGot(), seen.Node, seen.Asked
 		if !seen.At.IsZero() {
 			f.AtMillis = seen.At.Sub(e.result.Started).Milliseconds()

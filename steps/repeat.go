@@ -2,6 +2,7 @@ package steps
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -71,11 +72,14 @@ func runRepeatedly(
 			}
 			l := newLedger(c.report.Name, chosen, p)
 			l.profile = c.profile
+			l.isInterrupted = func() bool { return errors.Is(ctx.Err(), context.Canceled) }
 			runOnTarget(ctx, c, chosen, l, o)
 			return l.results()
 		})
 		for id, r := range settled {
-			runs[id] = append(runs[id], r)
+			if r.Verdict != reports.NotRun || len(runs[id]) == 0 { // an interrupted repetition changes nothing
+				runs[id] = append(runs[id], r)
+			}
 		}
 	}
 	for range o.rounds() {

@@ -12,6 +12,7 @@ import (
 
 // If this machine stalls, nodes answer late and their peers suspect them. A failure at that time says nothing about the
 // server, so the scenario is repeated, and the report says so. A scenario that fails every time counts as failed.
+// One that has missed a window of time is repeated too, and stays inconclusive if it always does.
 
 // maxStallRetries limits how often a scenario is repeated after a stall.
 const maxStallRetries = 2
@@ -19,14 +20,19 @@ const maxStallRetries = 2
 // harmfulLateness defines a stall: timers are late by more than the node timeout divided by this.
 const harmfulLateness = 8
 
+// A machine that is slow all the time does the same harm as one stall: the lateness of this many measurements in a row
+// is added up, and counts as a stall if it is twice the limit.
+const slowMeasurements = 8
+
 // stalls records when this machine stalled.
 type stalls struct {
 	limit    time.Duration
 	lateness func() time.Duration // nil: stalls are ignored
 	forming  time.Duration        // how long before a scenario its cluster may start to form
 
-	mutex sync.Mutex
-	ends  []time.Time // in order
+	mutex  sync.Mutex
+	ends   []time.Time     // in order
+	recent []time.Duration // the last measurements
 }
 
 // watch records stalls until ctx ends.
@@ -37,12 +43,20 @@ func (s *stalls) watch(ctx context.Context) {
 }
 
 func (s *stalls) measure() {
-	if s.lateness == nil || s.lateness() <= s.limit {
+	if s.lateness == nil {
 		return
 	}
+	late := s.lateness()
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.ends = append(s.ends, time.Now())
+	s.recent = append(s.recent[max(0, len(s.recent)+1-slowMeasurements):], late)
+	var sum time.Duration
+	for _, d := range s.recent {
+		sum += min(d, s.limit)
+	}
+	if late > s.limit || sum > 2*s.limit {
+		s.ends = append(s.ends, time.Now())
+	}
 }
 
 // since reports whether the machine has stalled after t.
@@ -64,7 +78,7 @@ func (s *stalls) mayHaveCaused(r *reports.Result) bool {
 }
 
 // rerunStalled runs scenarios and returns the last result of each. It repeats those that failed while the machine
-// stalled; again counts the repetitions.
+// stalled, or missed a window of time; again counts the repetitions.
 func rerunStalled(
 	chosen catalogue.Catalogue, stalls *stalls, run func(chosen catalogue.Catalogue, again int) []reports.Result,
 ) map[string]reports.Result {
@@ -76,7 +90,7 @@ func rerunStalled(
 		for _, r := range results {
 			r.Stalled, r.StalledReason = again, latest[r.Case].Reason
 			latest[r.Case] = r
-			doubtful[r.Case] = stalls.mayHaveCaused(&r)
+			doubtful[r.Case] = r.Verdict == reports.Inconclusive || stalls.mayHaveCaused(&r)
 		}
 		chosen = slices.DeleteFunc(slices.Clone(chosen), func(s *catalogue.Scenario) bool { return !doubtful[s.ID] })
 	}

@@ -37,3 +37,17 @@ func TestStallsRepeatForming(t *testing.T) {
 		t.Errorf("%s after %d tries before: %s", r.Verdict, r.Stalled, r.StalledReason)
 	}
 }
+
+// TestSlowMachineCountsAsStall expects that lateness adds up, although no single timer is late enough.
+func TestSlowMachineCountsAsStall(t *testing.T) {
+	const limit = 60 * time.Millisecond
+	for late, want := range map[time.Duration]bool{limit / 10: false, limit / 2: true} {
+		s := stalls{limit: limit, lateness: func() time.Duration { return late }}
+		for range 10 * slowMeasurements {
+			s.measure()
+		}
+		if got := s.since(time.Time{}); got != want {
+			t.Errorf("always %s late: stalled is %t", late, got)
+		}
+	}
+}

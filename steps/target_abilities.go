@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"strings"
 	"sync"
@@ -28,8 +29,8 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"pause":             requires[target.Pauser]("pause a node"),
 		"wipe":              requires[target.Wiper]("delete a node's files"),
 		"log":               requires[target.LogReader]("read a node's log"),
-		"nodes-conf":        requires[target.ConfReader]("read a node's nodes.conf"),
-		"nodes-conf-edit":   requires[target.ConfWriter]("write a node's nodes.conf"),
+		"nodes-conf":        requiresNodesConf[target.ConfReader]("read a node's nodes.conf"),
+		"nodes-conf-edit":   requiresNodesConf[target.ConfWriter]("write a node's nodes.conf"),
 		"config":            configMissing,
 		"config-file":       configFileMissing,
 		"debug":             debugMissing,
@@ -134,6 +135,19 @@ func requires[A any](what string) func(context.Context, target.Node) string {
 	}
 }
 
+// requiresNodesConf is like requires, and also checks that the server writes the file. Other errors of reading it are
+// left to the scenarios, which report them.
+func requiresNodesConf[A any](what string) func(context.Context, target.Node) string {
+	return func(ctx context.Context, n target.Node) string {
+		if reader, ok := n.(target.ConfReader); ok {
+			if _, err := reader.NodesConf(); errors.Is(err, fs.ErrNotExist) {
+				return "the server writes no nodes.conf into its folder"
+			}
+		}
+		return requires[A](what)(ctx, n)
+	}
+}
+
 // configMissing checks that CONFIG GET returns an option that every cluster node has.
 func configMissing(ctx context.Context, n target.Node) string {
 	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", target.NodeTimeoutOption)
@@ -234,14 +248,28 @@ func hasCommand(ctx context.Context, n target.Node, name string) bool {
 }
 
 // missingAbilities returns the abilities that a node lacks, with the reason.
-func missingAbilities(ctx context.Context, n target.Node) map[string]string {
-	missing := map[string]string{}
-	for name, lacks := range abilities() {
-		if reason := lacks(ctx, n); reason != "" {
-			missing[name] = reason
+func missingAbilities(ctx context.Context, n *probedNode) (map[string]string, error) {
+	// The checks send these. Trying them first names the one on which the server crashes.
+	for _, request := range [][]string{
+		{"CONFIG", "GET", target.NodeTimeoutOption}, {"COMMAND", "INFO", "debug"}, {"INFO", "server"},
+	} {
+		_, err := n.ask(ctx, request...)
+		if lost := (*lostNodeError)(nil); errors.As(err, &lost) {
+			return nil, err
 		}
 	}
-	return missing
+	missing := map[string]string{}
+	for name, lacks := range abilities() {
+		reason := lacks(ctx, n.Node)
+		if reason == "" {
+			continue
+		}
+		missing[name] = reason
+		if err := n.revive(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return missing, nil
 }
 
 // missingLibrary says why a library that a scenario needs is not available, or returns "".

@@ -40,7 +40,7 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 	other := &cluster.Member{Node: b}
 	// some servers join the bus only after the first request
 	if _, err := target.Ask(ctx, b.Addr(), "CLUSTER", "NODES"); err != nil {
-		return err
+		return nil // forming a cluster will report the error
 	}
 	reply, err := target.Ask(ctx, a.Addr(), other.MeetArgs()...)
 	for began := time.Now(); err == nil; {
@@ -50,7 +50,9 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 			return nil
 		}
 		if time.Since(began) > meetLimit {
-			c.missingCommands[meetCommand] = reply.Brief() + meetsNobody
+			if c.missingCommands[meetCommand] = reply.Brief(); !reply.IsError() {
+				c.missingCommands[meetCommand] += meetsNobody
+			}
 			return nil
 		}
 		select {
@@ -80,7 +82,7 @@ var neverProbed = regexp.MustCompile(
 
 // findMissingCommands returns the commands that a node does not have, with its replies. It tries those for forming
 // clusters and those of the scenarios. One accepted form of a command is enough.
-func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Catalogue) (map[string]string, error) {
+func findMissingCommands(ctx context.Context, n *probedNode, chosen catalogue.Catalogue) (map[string]string, error) {
 	asked := formingCommands(n)
 	for _, s := range chosen {
 		for _, r := range requestsOf(s) {
@@ -95,8 +97,8 @@ func findMissingCommands(ctx context.Context, n target.Node, chosen catalogue.Ca
 		if there[name] {
 			continue
 		}
-		reply, err := target.Ask(ctx, n.Addr(), args...)
-		if err != nil && ctx.Err() != nil {
+		reply, err := n.ask(ctx, args...)
+		if lost := (*lostNodeError)(nil); err != nil && ctx.Err() != nil || errors.As(err, &lost) {
 			return nil, err
 		}
 		if there[name] = verdict.MissingCommandIn(args, reply) == ""; there[name] {

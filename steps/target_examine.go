@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -28,6 +29,7 @@ type candidate struct {
 	level           string             // the Redis version it is compatible with, for @since: tags, or ""
 	missing         map[string]string  // abilities it lacks, with the reason
 	missingCommands map[string]string  // missing commands, with its replies
+	crashes         []string           // on commands that were probed
 	static          bool               // its nodes get their topology when they start
 	exists          bool               // the harness did not start it
 	nodeTimeout     time.Duration
@@ -58,6 +60,7 @@ func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *ca
 			c.report.Leave = o.permission().String()
 		}
 		c.report.Name = nameOf(t, c.report)
+		c.report.Reason = strings.TrimSpace(strings.Join(append(c.crashes, c.report.Reason), "\n"))
 	}
 	return c
 }
@@ -72,12 +75,14 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	defer func() { err = errors.Join(err, started.Close()) }()
 	c.exists = target.IsExisting(started)
 	node := started.Nodes()[0]
-	if reply, err := target.Ask(ctx, node.Addr(), "CLUSTER", "MYID"); err != nil {
+	probed := &probedNode{Node: node}
+	defer func() { c.crashes = probed.crashes }()
+	if reply, err := probed.ask(ctx, "CLUSTER", "MYID"); err != nil {
 		return target.Unanswered(err)
 	} else if err := target.Refusal(node.Addr(), reply); err != nil {
 		return err
 	}
-	if err := checkCanFail(ctx, node); err != nil {
+	if err := checkCanFail(ctx, probed); err != nil {
 		return err
 	}
 	if !c.exists {
@@ -85,7 +90,7 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 			return err
 		}
 		c.static = target.IsGiven(started)
-		if c.missingCommands, err = findMissingCommands(ctx, node, p.chosen); err != nil {
+		if c.missingCommands, err = findMissingCommands(ctx, probed, p.chosen); err != nil {
 			return err
 		}
 		if c.missingCommands[meetCommand] == "" &&
@@ -96,7 +101,9 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 			}
 		}
 	}
-	c.missing = missingAbilities(ctx, node)
+	if c.missing, err = missingAbilities(ctx, probed); err != nil {
+		return err
+	}
 	if slices.ContainsFunc(p.chosen, func(s *catalogue.Scenario) bool {
 		return s.Shape.Demands != (catalogue.Demands{}) && c.missingCommandFor(s) == ""
 	}) {
@@ -108,6 +115,12 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	c.report.Lacks = missingInTarget(c.missing)
 	if c.nodeTimeout = o.nodeTimeout(c.report.Kind); !c.exists || !o.Destructive {
 		c.nodeTimeout = cluster.NodeTimeoutOf(ctx, node, c.nodeTimeout)
+	}
+	if err := probed.revive(ctx); err != nil {
+		return err
+	}
+	if slices.Contains(probed.crashed, "INFO") {
+		return nil // it cannot say which server it is
 	}
 	return c.describe(ctx, node, o.Profile, p.profiles)
 }
@@ -145,9 +158,9 @@ func (c *candidate) describe(
 
 // checkCanFail checks that an unknown command gives an error, and that the harness notices a wrong reply. A target
 // that accepts everything would pass too many scenarios.
-func checkCanFail(ctx context.Context, n target.Node) error {
+func checkCanFail(ctx context.Context, n *probedNode) error {
 	unknown := "CLUSTERSPEC-" + rand.Text() // random, so that no server can know it
-	reply, err := target.Ask(ctx, n.Addr(), unknown)
+	reply, err := n.ask(ctx, unknown)
 	if err != nil {
 		return target.Unanswered(err)
 	}

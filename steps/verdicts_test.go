@@ -252,6 +252,20 @@ func TestInterruptedRun(t *testing.T) {
 	}
 }
 
+// TestInterruptedStepDoesNotFail expects not-run whatever error the interruption has caused.
+func TestInterruptedStepDoesNotFail(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	o := Options{Parallel: 1, Targets: []target.Target{&fake{lie: "moved-without-port"}},
+		Features: featureFile(lieSuite), IDs: []string{"a/moved"}, Record: func(*Recording) { cancel() }}
+	report, err := Run(ctx, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := report.Results[0]; r.Verdict != reports.NotRun || r.Failure != nil || report.Validate() != nil {
+		t.Errorf("%+v", r)
+	}
+}
+
 // TestCancelledStep expects the same for the error of a step that was cancelled, such as that of a container client.
 func TestCancelledStep(t *testing.T) {
 	if got := verdict.Of(fmt.Errorf("killing node A: %w", context.Canceled)); got != reports.NotRun {

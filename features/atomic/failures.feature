@@ -96,7 +96,8 @@ Feature: Node failures during an atomic migration
       And a cluster client writes 50 keys of slots 860-869
       And "maxmemory" is set to "1" on node B
       When an atomic move of slots 860-869 from node A to node B begins
-      And "maxmemory" is set to "0" on node B
+      Then within 10 node timeouts the atomic move has ended
+      When "maxmemory" is set to "0" on node B
       Then within 10 node timeouts each key is stored on the node that owns its slot, and nowhere else
 
   Rule: If the source stops or fails over to its replica, each key is in exactly one place

@@ -401,11 +401,12 @@ Feature: Keys that expire
       Given a cluster of 1 primary
       And "maxmemory-policy" is set to "volatile-ttl" on node A
       When a client sends to node A:
-        | command                                                                                      | reply     |
-        | EVAL "for i = 1, 2 do redis.call('SET', KEYS[i], string.rep('x', 8000000)) end" 2 {k}1 {k}2 | null      |
-        | EXPIRE {k}1 90000                                                                            | integer 1 |
-        | EXPIRE {k}2 1000                                                                             | integer 1 |
-      And "maxmemory" is set to "14000000" on node A
+        | command                 | reply           |
+        | SETRANGE {k}1 7999999 x | integer 8000000 |
+        | SETRANGE {k}2 7999999 x | integer 8000000 |
+        | EXPIRE {k}1 90000       | integer 1       |
+        | EXPIRE {k}2 1000        | integer 1       |
+      And maxmemory of node A is set to 4000000 bytes less than it uses
       Then within 3 node timeouts the key count of node A is 1
       And "EXISTS {k}1" sent to node A gives integer 1
 
@@ -414,11 +415,12 @@ Feature: Keys that expire
       Given a cluster of 1 primary
       And "maxmemory-policy" is set to "allkeys-lru" on node A
       When a client sends to node A:
-        | command                                                                                      | reply         |
-        | EVAL "for i = 1, 2 do redis.call('SET', KEYS[i], string.rep('x', 8000000)) end" 2 {k}1 {k}2 | null          |
-        | XREAD BLOCK 2100 STREAMS {k}x $                                                              | null array    |
-        | STRLEN {k}1                                                                                  | integer 8000000 |
-      And "maxmemory" is set to "14000000" on node A
+        | command                         | reply           |
+        | SETRANGE {k}1 7999999 x         | integer 8000000 |
+        | SETRANGE {k}2 7999999 x         | integer 8000000 |
+        | XREAD BLOCK 2100 STREAMS {k}x $ | null array      |
+        | STRLEN {k}1                     | integer 8000000 |
+      And maxmemory of node A is set to 4000000 bytes less than it uses
       Then within 3 node timeouts the key count of node A is 1
       And "EXISTS {k}1" sent to node A gives integer 1
 

@@ -5,16 +5,17 @@ Feature: Nodes with outdated data
 
   Rule: In a manual failover, a replica that is behind takes over only when it has every write
 
-    @id:failure/behind/1 @must @needs:pause @cmd:cluster-failover
+    @id:failure/behind/1 @must @needs:proxy @cmd:cluster-failover
     Scenario: In a manual failover, a replica that is megabytes behind takes over with every write
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
-      When node C1 is paused
+      When replication between node C and node C1 is stalled
       And 100 keys in slot 12182 with values from 100000 to 200000 bytes
-      And node C1 is resumed
       And a client sends "CLUSTER FAILOVER" to node C1
       Then the reply is simple "OK"
-      And within 8 node timeouts every node names C1 as the owner of slot 12182
+      And for 1 node timeout node C1 lists C1 as a replica of C
+      When all network faults are removed
+      Then within 8 node timeouts every node names C1 as the owner of slot 12182
       And each key is stored on node C1 with its value
 
     @id:failure/behind/2 @must @needs:proxy @needs:config @cmd:cluster-failover

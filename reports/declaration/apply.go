@@ -180,7 +180,11 @@ func (f *File) whyNotMissing(u *Feature, r *reports.Report, t reports.Target, al
 		return "no scenario has this tag" + u.known(all)
 	}
 	if u.Kind == "ability" {
-		if t.Lacks[u.Name] == "" && !reports.OfMachine(u.Name) { // another machine may lack it
+		begun := func(x reports.Result) bool {
+			return x.Target == t.Name && x.Verdict.Ran() && needs(*r.CaseOf(x.Case))
+		}
+		// Another machine may lack it, and some abilities are only probed for scenarios that can use them.
+		if t.Lacks[u.Name] == "" && !reports.OfMachine(u.Name) && slices.ContainsFunc(r.Results, begun) {
 			return t.Name + " has this ability"
 		}
 		return ""

@@ -205,7 +205,7 @@ func (f *File) add(t *text, u *Update, r *reports.Report) error {
 				u.Added = append(u.Added, name)
 				features = append(features, "command: "+command, x.Reason)
 			}
-		} else if x.Verdict == reports.Unsupported {
+		} else if x.Verdict == reports.Unsupported && !(f.head != "" && lacksAbility(x)) {
 			continue
 		} else if lacking := missingAbility(r, x, target); lacking != "" {
 			if name := "ability " + lacking; !slices.Contains(u.Added, name) {
@@ -220,8 +220,17 @@ func (f *File) add(t *text, u *Update, r *reports.Report) error {
 	return errors.Join(f.addTo(t, "deviations", deviations), f.addTo(t, "unsupported", features))
 }
 
+// lacksAbility reports whether the target is why a case did not start. A new declaration lists these abilities, so that
+// it also holds with --require.
+func lacksAbility(x reports.Result) bool {
+	return x.Lacking != nil && x.Lacking.Of == reports.LackTarget && len(x.Steps) == 0
+}
+
 // missingAbility is the missing ability that kept a case from starting, or "".
 func missingAbility(r *reports.Report, x reports.Result, t reports.Target) string {
+	if lacksAbility(x) && t.Lacks[x.Lacking.Name] != "" {
+		return x.Lacking.Name
+	}
 	if len(x.Steps) > 0 {
 		return ""
 	}

@@ -197,7 +197,7 @@ func (s *stream) result(c *reports.Case, x *reports.Result) {
 // outcomes returns the results of a pickle's steps. If no step has the scenario's verdict, the last one gets it.
 func outcomes(x *reports.Result, steps int) []*cucumber.TestStepResult {
 	all := make([]*cucumber.TestStepResult, steps)
-	overall, shown := status(x.Verdict), false
+	overall, shown := statusOf(x), false
 	for i := range all {
 		all[i] = &cucumber.TestStepResult{Duration: duration(0), Status: cucumber.TestStepResultStatus_SKIPPED}
 		if i >= len(x.Steps) {
@@ -221,10 +221,24 @@ func outcomes(x *reports.Result, steps int) []*cucumber.TestStepResult {
 
 // message adds the verdict to a text if the status has no word for it.
 func message(x *reports.Result, text string) string {
+	if x.IsStale() {
+		return strings.TrimSuffix("stale declaration: "+x.Declared.Stale+"; "+text, "; ")
+	}
 	if x.Verdict == reports.Deviation && x.Declared != nil {
 		return "declared deviation: " + x.Declared.Reason + "; it says: " + text
 	}
 	return x.Verdict.Word() + ": " + text
+}
+
+// statusOf returns the status of a scenario, which follows its effect on the exit code.
+func statusOf(x *reports.Result) cucumber.TestStepResultStatus {
+	switch {
+	case x.IsStale() || x.IsUnexpected() || x.LacksCommand():
+		return cucumber.TestStepResultStatus_FAILED
+	case x.Verdict == reports.Fail: // the baseline has it too
+		return cucumber.TestStepResultStatus_SKIPPED
+	}
+	return status(x.Verdict)
 }
 
 func status(v reports.Verdict) cucumber.TestStepResultStatus {

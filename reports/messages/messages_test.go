@@ -160,3 +160,20 @@ func TestOtherFeatures(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// A scenario is FAILED exactly if it makes the run unexpected.
+func TestStatusFollowsTheExitCode(t *testing.T) {
+	for name, c := range map[string]struct {
+		x      reports.Result
+		failed bool
+	}{
+		"stale": {reports.Result{Verdict: reports.Pass, Declared: &reports.Declared{Stale: "it passes"}}, true},
+		"missing command": {reports.Result{Verdict: reports.Unsupported,
+			Lacking: &reports.Lack{Of: reports.LackServer, Name: "GET"}}, true},
+		"in the baseline": {reports.Result{Verdict: reports.Fail, Before: reports.Fail}, false},
+	} {
+		if got := outcomes(&c.x, 1)[0]; (got.Status == cucumber.TestStepResultStatus_FAILED) != c.failed {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

@@ -156,8 +156,8 @@ func (t Target) Identity() string {
 	if t.Leave != "" {
 		text = strings.TrimPrefix(text+", "+t.Leave, ", ")
 	}
-	if t.Joined && t.Reason != "" {
-		return strings.TrimPrefix(text+", "+t.Reason, ", ")
+	if caveat, _, _ := strings.Cut(t.Reason, "\n"); t.Joined && caveat != "" {
+		return strings.TrimPrefix(text+", "+caveat, ", ")
 	}
 	return text
 }

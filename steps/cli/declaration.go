@@ -21,6 +21,7 @@ type known struct {
 	declarationFile, baselineFile, failedFile string
 	update                                    bool
 	head                                      string // the beginning of a new declaration
+	isIncomplete                              bool   // the run was interrupted
 
 	declaration *declaration.File
 	baseline    *reports.Report
@@ -143,6 +144,9 @@ func (k *known) updateDeclaration(report *reports.Report) (string, error) {
 	if !k.update {
 		return "", nil
 	}
+	if k.head != "" && k.isIncomplete {
+		return k.declarationFile + ": not written, because the run was interrupted", nil
+	}
 	if why := whyUntested(report); k.head != "" && why != "" {
 		return fmt.Sprintf("%s: not written, because the server could not be tested: %s", k.declarationFile, why), nil
 	}
@@ -162,7 +166,16 @@ func (k *known) updateDeclaration(report *reports.Report) (string, error) {
 	if len(update.Removed) > 0 {
 		did = append(did, fmt.Sprintf("%d removed (%s)", len(update.Removed), strings.Join(update.Removed, ", ")))
 	}
+	if open := len(report.Having(isUndeclarable)); k.head != "" && open > 0 {
+		did = append(did, fmt.Sprintf("%d without a verdict cannot be declared, and keep `clusterspec run` from "+
+			"succeeding if they recur", open))
+	}
 	return k.declarationFile + ": " + strings.Join(did, "; "), nil
+}
+
+// isUndeclarable reports whether a result fails a run whatever the declaration says.
+func isUndeclarable(x *reports.Result) bool {
+	return x.Verdict == reports.HarnessError || x.Verdict == reports.Inconclusive
 }
 
 // whyUntested says why no scenario ran on one of the named targets, or returns "". A single scenario that ran is

@@ -64,6 +64,9 @@ func (f *runFlags) init(cmd *cobra.Command) error {
 	}
 	f.known.head = fmt.Sprintf(declarationHead, file) + f.settings(cmd)
 	err := run(cmd, f)
+	if err == nil && f.known.isIncomplete {
+		return &reports.ExitError{Code: reports.ExitInconclusive}
+	}
 	var ended *reports.ExitError
 	if _, missing := os.Stat(file); missing == nil && errors.As(err, &ended) {
 		return nil

@@ -191,6 +191,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 	if err != nil {
 		return err
 	}
+	f.known.isIncomplete = ctx.Err() != nil
 	report.Targets, report.Flags = append(report.Targets, absent...), f.toRepeat()
 	if err := f.known.apply(report, f.unfiltered()); err != nil {
 		return err

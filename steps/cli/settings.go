@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,6 +17,9 @@ import (
 // SettingsFile is the file in the current folder from which `clusterspec run` reads flags.
 const SettingsFile = "clusterspec.yaml"
 
+// misnamedSettings are names that people give SettingsFile by mistake.
+var misnamedSettings = []string{"clusterspec.yml", ".clusterspec.yaml", ".clusterspec.yml", "clusterspec.yaml.txt"}
+
 // selecting lists the flags that select scenarios.
 var selecting = []string{"id", "tags", "level", "suite", "rung", "up-to", "phase"}
 
@@ -24,6 +28,11 @@ var selecting = []string{"id", "tags", "level", "suite", "rung", "up-to", "phase
 func (f *runFlags) readSettings(cmd *cobra.Command) error {
 	if cmd.Flags().Changed("rerun-failed") {
 		return nil // the earlier run has its own flags
+	}
+	for _, name := range misnamedSettings {
+		if _, err := os.Stat(name); err == nil && filepath.Clean(f.known.declarationFile) != name {
+			fmt.Fprintf(cmd.OutOrStdout(), "note     %s is ignored; settings are read from %s\n", name, SettingsFile)
+		}
 	}
 	if f.known.declarationFile != SettingsFile {
 		if err := f.takeFrom(cmd, SettingsFile); err != nil {

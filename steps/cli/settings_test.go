@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/declaration"
@@ -111,5 +112,51 @@ func TestInitOfYoungServer(t *testing.T) {
 	}
 	if code, out := execute(t, Run("test")); code != reports.ExitExpected {
 		t.Errorf("the run after it: exit %d\n%s", code, out)
+	}
+}
+
+// TestInitWithoutNodesConf expects a green run after init, also with --require, if the server writes no nodes.conf.
+func TestInitWithoutNodesConf(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if code, out := execute(t, Init("test"), "--target", testServer("PING repeats")+" {port}", "--id", "basics/ping",
+		"--id", "setup/nodesconf/17"); code != reports.ExitExpected {
+		t.Fatalf("exit %d\n%s", code, out)
+	}
+	for _, args := range [][]string{nil, {"--require"}, {"--id", "basics/ping"}} {
+		if code, out := execute(t, Run("test"), args...); code != reports.ExitExpected {
+			t.Errorf("%q: exit %d\n%s", args, code, out)
+		}
+	}
+}
+
+// TestCrashWhileProbing expects the command, the exit status and the log, and that the run goes on.
+func TestCrashWhileProbing(t *testing.T) {
+	for _, command := range []string{"INCR", "COMMAND", "INFO"} {
+		_, out := execute(t, Run("test"), "--no-report", "--target", testServer("crashes on "+command)+" {port}",
+			"--id", "basics/ping", "--id", "basics/incr")
+		for _, want := range []string{"joined ", `crashed on "` + command, "exit status 2", "panic: not written yet"} {
+			if !strings.Contains(out, want) {
+				t.Errorf("%s: no %q in\n%s", command, want, out)
+			}
+		}
+	}
+}
+
+// TestInterruptedInit expects no declaration and no success.
+func TestInterruptedInit(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, out := executeWithin(t, time.Second, Init("test"), "--target", "reference", "--suite", "core")
+	if _, err := os.Stat(SettingsFile); err == nil || code == reports.ExitExpected {
+		t.Errorf("exit %d, the file: %v\n%s", code, err, out)
+	}
+}
+
+func TestMisnamedSettings(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("clusterspec.yml", []byte("quiet: true\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, out := execute(t, Run("test"), "--id", "none"); !strings.Contains(out, "clusterspec.yml is ignored") {
+		t.Error(out)
 	}
 }

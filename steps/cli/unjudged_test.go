@@ -109,6 +109,9 @@ func answer(kind string, words []string) string {
 		return "+PONG\r\n"
 	case kind == "PING repeats" && words[0] == "PING":
 		return fmt.Sprintf("$%d\r\n%s\r\n", len(words[1]), words[1])
+	case kind == "crashes on "+words[0]:
+		fmt.Fprintln(os.Stderr, "panic: not written yet")
+		os.Exit(2)
 	case kind == "yes":
 		return "+OK\r\n"
 	case kind == "ignores":

@@ -88,6 +88,16 @@ func (n *Node) PID() int {
 	return n.running.PID()
 }
 
+// ExitStatus says how the process has ended, or returns "" while it runs.
+func (n *Node) ExitStatus() string {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if n.running == nil || n.isRunning() {
+		return ""
+	}
+	return n.running.State()
+}
+
 // Kill implements target.Killer. It does nothing if the node is down.
 func (n *Node) Kill(ctx context.Context) error {
 	n.mutex.Lock()

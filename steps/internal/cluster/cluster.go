@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/faults"
 	"github.com/clusterspec/clusterspec/compose/secure"
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
@@ -30,6 +31,7 @@ type Cluster struct {
 	// keysOnly is set for a static cluster that does not show its topology in CLUSTER NODES as Redis would. Only the
 	// keys that its nodes serve are checked.
 	keysOnly     bool
+	progress     formProgress      // while it forms
 	formedConfig string            // the configuration when the cluster had formed
 	Puppets      map[string]string // names of the scenario's puppets by id
 	Kit          *secure.Kit       // certificates and password; nil: the harness did not secure it
@@ -52,6 +54,10 @@ func newCluster(ctx context.Context, started target.Cluster, s catalogue.Shape) 
 		wrong := (*verdict.Failure)(nil)
 		// a single node needs no id; a scenario checks it
 		if err := m.identify(ctx); err != nil && (s.Nodes() > 1 || !errors.As(err, &wrong)) {
+			if verdict.Of(err) == reports.HarnessError && !target.IsExisting(started) { // it ended or hangs
+				c.Members = append(c.Members, m)
+				err = c.notFormed(err)
+			}
 			return nil, err
 		}
 		c.Members = append(c.Members, m)

@@ -154,8 +154,11 @@ func (p *Pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 		forming = &Recorder{}
 		forming.followForming(c)
 	}
-	if err := c.disableSyncDelay(ctx); err != nil || s.Strangers > 1 {
-		return c, err
+	if err := c.disableSyncDelay(ctx); err != nil {
+		return nil, c.notFormed(err)
+	}
+	if s.Strangers > 1 {
+		return c, nil
 	}
 	if s.Strangers == 1 {
 		c.formedConfig = c.singleNodeConfig(ctx)
@@ -163,12 +166,19 @@ func (p *Pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.FormLimit)
 	defer cancel()
+	c.progress.patience = p.patience(s)
+	defer func() { c.progress = formProgress{} }()
 	if err := c.form(ctx); verdict.IsMissingCommand(err) {
 		return nil, err
 	} else if err != nil {
 		return nil, &verdict.FormError{Err: err, Logs: c.logTails(), Recording: forming.failedForming(c)}
 	}
 	return c, nil
+}
+
+// notFormed blames the server for an error of a request that prepares its nodes.
+func (c *Cluster) notFormed(err error) error {
+	return &verdict.FormError{Err: fmt.Errorf("the cluster did not form: %w", err), Logs: c.logTails()}
 }
 
 // StartNodes starts the nodes of a target. Another process may take a port at the wrong moment, so a start that fails

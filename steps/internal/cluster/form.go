@@ -83,7 +83,7 @@ func (c *Cluster) meet(ctx context.Context) error {
 		bounded, cancel := context.WithTimeout(ctx, meetRetry)
 		err := c.await(bounded, func(ctx context.Context) error { return c.eachView(ctx, (*View).problem) })
 		cancel()
-		if err == nil || ctx.Err() != nil {
+		if err == nil || ctx.Err() != nil || c.progress.isStuck() {
 			return err
 		}
 	}
@@ -165,12 +165,15 @@ func (c *Cluster) awaitShards(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// await polls until holds returns nil. If ctx ends first, it returns the last error.
+// await polls until holds returns nil. If ctx ends first, or nothing changes any more, it returns the last error.
 func (c *Cluster) await(ctx context.Context, holds func(context.Context) error) error {
 	for began := time.Now(); ; {
 		err := holds(ctx)
 		if err == nil {
 			return nil
+		}
+		if ctx.Err() == nil && c.progress.note(err) {
+			return fmt.Errorf("the cluster did not form, and nothing has changed for %s: %w", c.progress.patience, err)
 		}
 		select {
 		case <-ctx.Done():
@@ -178,6 +181,25 @@ func (c *Cluster) await(ctx context.Context, holds func(context.Context) error) 
 		case <-time.After(NextPoll(time.Since(began))):
 		}
 	}
+}
+
+// formProgress notices that a forming cluster has the same problem for a long time.
+type formProgress struct {
+	patience time.Duration // 0: unlimited
+	problem  string
+	since    time.Time
+}
+
+// note records the current problem, and reports whether the cluster is stuck. A late reply may be due to the machine.
+func (p *formProgress) note(problem error) bool {
+	if problem.Error() != p.problem || target.TimedOut(problem) {
+		p.problem, p.since = problem.Error(), time.Now()
+	}
+	return p.isStuck()
+}
+
+func (p *formProgress) isStuck() bool {
+	return p.patience > 0 && p.problem != "" && time.Since(p.since) > p.patience
 }
 
 // SlotArgs lists each slot, since servers before 7.0 do not accept ranges.

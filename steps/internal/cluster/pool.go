@@ -17,7 +17,7 @@ import (
 const aheadScenarios = 3
 
 // maxFailures is how many clusters of a shape may fail to form, if none ever did, before the pool stops trying. A
-// target that has formed other shapes may just have been slow, and gets more tries.
+// target that has formed similar shapes may just have been slow, and gets more tries.
 const (
 	maxFailures     = 2
 	maxFailuresLate = 4
@@ -42,12 +42,11 @@ type PoolOptions struct {
 type Pool struct {
 	PoolOptions
 
-	mutex     sync.Mutex
-	found     target.Cluster    // the one that exists
-	upcoming  []catalogue.Shape // of the scenarios that have not started, in order
-	byShape   map[catalogue.Shape]*shapePool
-	hasFormed bool // a cluster of any shape
-	closing   sync.WaitGroup
+	mutex    sync.Mutex
+	found    target.Cluster    // the one that exists
+	upcoming []catalogue.Shape // of the scenarios that have not started, in order
+	byShape  map[catalogue.Shape]*shapePool
+	closing  sync.WaitGroup
 }
 
 // shapePool has the clusters of one shape that no scenario uses, and the scenarios that wait for one.
@@ -126,11 +125,11 @@ func (p *Pool) of(s catalogue.Shape) *shapePool {
 func (p *Pool) begins(s catalogue.Shape) (<-chan *pooled, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.hasGivenUp(s) {
-		return nil, p.of(s).lastFailure // all scenarios of the shape get the same verdict
-	}
 	if i := slices.Index(p.upcoming, s); i >= 0 {
 		p.upcoming = slices.Delete(p.upcoming, i, i+1)
+	}
+	if err := p.whyHopeless(s); err != nil {
+		return nil, err // all scenarios of the shape get the same verdict
 	}
 	if p.Exists && len(p.of(s).idle) == 0 { // resetting the nodes destroys the cluster of the other shape
 		for _, other := range p.byShape {
@@ -140,7 +139,8 @@ func (p *Pool) begins(s catalogue.Shape) (<-chan *pooled, error) {
 	result := p.request(s)
 	for _, next := range p.upcoming[:min(max(aheadScenarios, p.AtOnce), len(p.upcoming))] {
 		of := p.of(next)
-		if !p.Exists && len(of.idle)+of.forming+of.failures == 0 && next != (catalogue.Shape{}) {
+		if !p.Exists && len(of.idle)+of.forming+of.failures == 0 && next != (catalogue.Shape{}) &&
+			p.whyHopeless(next) == nil {
 			p.form(next)
 		}
 	}
@@ -231,7 +231,7 @@ func (p *Pool) count(s catalogue.Shape, err error) {
 	defer p.mutex.Unlock()
 	switch of := p.of(s); verdict.Of(err) {
 	case reports.Pass:
-		of.formed, p.hasFormed = true, true
+		of.formed = true
 	case reports.Fail, reports.HarnessError:
 		of.failures++
 		of.lastFailure = err
@@ -241,10 +241,60 @@ func (p *Pool) count(s catalogue.Shape, err error) {
 // hasGivenUp reports whether the pool has stopped trying to form clusters of a shape.
 func (p *Pool) hasGivenUp(s catalogue.Shape) bool {
 	most := maxFailures
-	if p.hasFormed {
+	if p.hasFormedTheLike(s) {
 		most = maxFailuresLate
 	}
 	return !p.of(s).formed && p.of(s).failures >= most
+}
+
+// whyHopeless returns the last failure of a shape that the pool has given up, if that is s or a part of s.
+func (p *Pool) whyHopeless(s catalogue.Shape) error {
+	if p.hasGivenUp(s) {
+		return p.of(s).lastFailure
+	}
+	for part, of := range p.byShape {
+		if includes(s, part) && p.hasGivenUp(part) && !p.hasFormedWith(part) &&
+			verdict.Of(of.lastFailure) == reports.Fail {
+			return of.lastFailure
+		}
+	}
+	return nil
+}
+
+// hasFormedWith reports whether a cluster has formed that includes the shape.
+func (p *Pool) hasFormedWith(part catalogue.Shape) bool {
+	for s, of := range p.byShape {
+		if of.formed && includes(s, part) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasFormedTheLike reports whether a cluster has formed that has several primaries if s has, and replicas if s has.
+func (p *Pool) hasFormedTheLike(s catalogue.Shape) bool {
+	like := catalogue.Shape{Primaries: min(s.Primaries, 2), Replicas: min(s.Replicas, 1), Alone: s.Alone}
+	return p.hasFormedWith(like)
+}
+
+// includes reports whether forming a cluster of shape s takes all that one of shape part takes.
+func includes(s, part catalogue.Shape) bool {
+	s.Managed, part.Managed = false, false
+	return part.Primaries > 0 && s.Alone == part.Alone && s.Primaries >= part.Primaries &&
+		s.Replicas >= part.Replicas && s.Spares >= part.Spares &&
+		(part.Demands == catalogue.Demands{} || part.Demands == s.Demands)
+}
+
+// patience returns how long a forming cluster may go without progress, or 0 for as long as FormLimit allows: a target
+// that has formed the like before is probably just slow.
+func (p *Pool) patience(s catalogue.Shape) time.Duration {
+	const timeouts, least = 8, 10 * time.Second
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.hasFormedTheLike(s) {
+		return 0
+	}
+	return max(least, timeouts*p.NodeTimeout)
 }
 
 // GiveBack keeps a cluster for further scenarios if it is unchanged, and closes it otherwise.

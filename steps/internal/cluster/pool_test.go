@@ -60,3 +60,29 @@ func TestPoolSharesClusters(t *testing.T) {
 		t.Errorf("%d clusters were started for %d scenarios", n, scenarios)
 	}
 }
+
+// TestPoolGivesUpLargerShapes expects that no cluster is tried that includes one that does not form.
+func TestPoolGivesUpLargerShapes(t *testing.T) {
+	p := NewPool(PoolOptions{}, nil)
+	p.count(catalogue.Shape{Primaries: 3}, nil)
+	for range maxFailures {
+		p.count(catalogue.Shape{Primaries: 1, Replicas: 1}, &verdict.FormError{Err: errors.New("no replica")})
+	}
+	for s, want := range map[catalogue.Shape]bool{
+		{Primaries: 3, Replicas: 1, Demands: catalogue.Demands{Managed: true}}: true,
+		{Primaries: 1, Replicas: 2}: true, {Primaries: 4}: false, {Strangers: 2}: false,
+	} {
+		if err := p.whyHopeless(s); (err != nil) != want {
+			t.Errorf("%+v: %v", s, err)
+		}
+	}
+}
+
+func TestFormingIsStuckOnlyWithoutChange(t *testing.T) {
+	for problem, want := range map[string]bool{"A does not know B": true, "B does not know A": false} {
+		p := formProgress{patience: time.Minute, problem: "A does not know B", since: time.Now().Add(-time.Hour)}
+		if got := p.note(errors.New(problem)); got != want {
+			t.Errorf("%s: stuck is %t", problem, got)
+		}
+	}
+}

@@ -36,7 +36,7 @@ func (c *Cluster) servesKeys(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			if code := reply.ErrorCode(); code == "CLUSTERDOWN" || code == "MOVED" {
+			if reply.IsError() && !verdict.IsUnknownCommand(reply) {
 				return fmt.Errorf("%s does not serve slot %d: %s", m.Name, slot, reply)
 			}
 		}

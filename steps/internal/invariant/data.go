@@ -260,9 +260,9 @@ func matchesPrimary(d, primary *nodeData) error {
 	}
 	for _, key := range keys {
 		if g, x := got[key], want[key]; !g.HasValueOf(x) || g.Expires != x.Expires {
+			onReplica, onPrimary := g.Difference(x)
 			return verdict.Violated(d.m.Name, "key %q on replica %s is %s, and on its primary %s %s", show.Text(key),
-				d.m.Name,
-				show.Text(g.String()), primary.m.Name, show.Text(x.String()))
+				d.m.Name, onReplica, primary.m.Name, onPrimary)
 		}
 	}
 	return nil

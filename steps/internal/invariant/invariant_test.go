@@ -117,9 +117,9 @@ func TestInvariantReplicaMatchesPrimary(t *testing.T) {
 		`replica A1 is at offset "x 8", and its primary A at "x 9"`: holds("A1", "x 8", 5, nil),
 		`replica A1 holds 1 keys, and its primary A 2 keys with "b" among them`: holds("A1", "x 9", 5,
 			map[string]string{"a": "1"}),
-		`key "b" on replica A1 is string ["3"], expiring at 5, and on its primary A string ["2"], expiring at 5`: holds(
+		`key "b" on replica A1 is the string "3", and on its primary A the string "2"`: holds(
 			"A1", "x 9", 5, map[string]string{"a": "1", "b": "3"}),
-		`key "a" on replica A1 is string ["1"], expiring at 6, and on its primary A string ["1"], expiring at 5`: holds(
+		`key "a" on replica A1 is a string that expires at 6, and on its primary A a string that expires at 5`: holds(
 			"A1", "x 9", 6, map[string]string{"a": "1", "b": "2"}),
 	} {
 		got := ""

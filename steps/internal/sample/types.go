@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
+	"github.com/clusterspec/clusterspec/steps/internal/show"
 )
 
 // This file creates, changes and reads keys of every data type, in a form that does not depend on a server's encodings.
@@ -275,6 +276,37 @@ func (c Content) String() string {
 // HasValueOf reports whether two keys have the same value; they may expire at different times.
 func (c Content) HasValueOf(other Content) bool {
 	return c.TypeName == other.TypeName && slices.Equal(c.Elements, other.Elements)
+}
+
+// Difference describes two keys that differ by the first thing in which they do: type, an element, or expiry.
+func (c Content) Difference(other Content) (own, others string) {
+	at := 0
+	for at < min(len(c.Elements), len(other.Elements)) && c.Elements[at] == other.Elements[at] {
+		at++
+	}
+	describe := func(x, y Content) string {
+		switch {
+		case x.TypeName == "":
+			return "nothing"
+		case x.TypeName != y.TypeName:
+			return "a " + x.TypeName
+		case x.HasValueOf(y) && x.Expires < 0:
+			return "a " + x.TypeName + " that never expires"
+		case x.HasValueOf(y):
+			return fmt.Sprintf("a %s that expires at %d", x.TypeName, x.Expires)
+		case at == len(x.Elements):
+			return fmt.Sprintf("a %s without element %d", x.TypeName, at+1)
+		}
+		element := x.Elements[at]
+		if at < len(y.Elements) {
+			element = show.FromDifference(element, y.Elements[at])
+		}
+		if x.TypeName == "string" {
+			return fmt.Sprintf("the string %q", show.Text(element))
+		}
+		return fmt.Sprintf("a %s with %q as element %d of %d", x.TypeName, show.Text(element), at+1, len(x.Elements))
+	}
+	return describe(c, other), describe(other, c)
 }
 
 // content combines the replies to read and to PEXPIRETIME.

@@ -62,3 +62,17 @@ func TestRandomWrites(t *testing.T) {
 		}
 	}
 }
+
+func TestDifferenceComesFirst(t *testing.T) {
+	want := Content{"set", []string{"a", "b"}, 5000}
+	for text, got := range map[string]Content{
+		"a set that never expires; a set that expires at 5000":               {"set", []string{"a", "b"}, -1},
+		`a set with "c" as element 2 of 2; a set with "b" as element 2 of 2`: {"set", []string{"a", "c"}, 5000},
+		`a set without element 2; a set with "b" as element 2 of 2`:          {"set", []string{"a"}, 5000},
+		"nothing; a set": {},
+	} {
+		if own, other := got.Difference(want); own+"; "+other != text {
+			t.Errorf("%s; %s, want %s", own, other, text)
+		}
+	}
+}

@@ -61,3 +61,16 @@ func Truncated(text string, bytes int) string {
 	}
 	return text[:bytes] + "…"
 }
+
+// FromDifference returns a text from shortly before the place where it differs from another.
+func FromDifference(text, other string) string {
+	const before = 40
+	at := 0
+	for at < min(len(text), len(other)) && text[at] == other[at] {
+		at++
+	}
+	if at <= before {
+		return text
+	}
+	return "…" + text[at-before:]
+}

@@ -63,6 +63,11 @@ type Unsupported struct{ Reason string }
 
 func (u *Unsupported) Error() string { return u.Reason }
 
+// Missed says that a scenario came too late for a window of time on which it depends, so it shows nothing.
+type Missed struct{ Reason string }
+
+func (m *Missed) Error() string { return "the scenario was too slow: " + m.Reason }
+
 // notRun says why a scenario was not started.
 type notRun struct{ Reason string }
 
@@ -97,6 +102,7 @@ func Of(err error) reports.Verdict {
 		forming *FormError
 		broken  *Violation
 		lacking *MissingCommand
+		late    *Missed
 	)
 	switch {
 	case errors.As(err, &failed) && failed.Absent != "":
@@ -107,6 +113,8 @@ func Of(err error) reports.Verdict {
 		return reports.Unsupported
 	case errors.As(err, &skipped), errors.Is(err, context.Canceled): // only the end of the run cancels a step
 		return reports.NotRun
+	case errors.As(err, &late):
+		return reports.Inconclusive
 	case errors.As(err, &failed), errors.As(err, &forming), errors.As(err, &broken):
 		return reports.Fail
 	}

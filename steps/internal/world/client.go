@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -52,6 +53,7 @@ func (c *Client) Do(m *cluster.Member, args ...string) (wire.Value, error) {
 	if err != nil {
 		return wire.Value{}, c.w.NoAnswer(m, err)
 	}
+	sent := time.Now()
 	value, err := conn.Do(ctx, m.AdaptRequest(args)...)
 	if err == nil {
 		err = m.LoginAgain(ctx, conn, args)
@@ -61,6 +63,7 @@ func (c *Client) Do(m *cluster.Member, args ...string) (wire.Value, error) {
 		return wire.Value{}, c.w.NoAnswer(m, err)
 	}
 	c.w.Last = Reply{m, args, value}
+	c.w.expiries.note(args, value, sent)
 	if c.w.Cluster != nil && c.w.Cluster.Shape.Nodes() == 1 && len(args) > 1 {
 		m.KeyRequests = append(m.KeyRequests, args)
 	}
@@ -79,7 +82,11 @@ func (c *Client) Pipeline(m *cluster.Member, commands ...[]string) ([]wire.Value
 	for i, args := range commands {
 		sent[i] = m.AdaptRequest(args)
 	}
+	began := time.Now()
 	values, err := conn.Pipeline(ctx, sent...)
+	for i, value := range values {
+		c.w.expiries.note(commands[i], value, began)
+	}
 	if err != nil {
 		c.Drop(m)
 	}
@@ -117,6 +124,9 @@ func (w *World) CheckReply(m *cluster.Member, value wire.Value, text string) err
 		return err
 	}
 	err = w.Check(m.Name, want.Matches(value), value.String(), want.Text)
+	if err != nil {
+		err = cmp.Or(w.expiries.excuse(w.Last.Request, value, want.Text, time.Now()), err)
+	}
 	// a request with a wrong number of arguments does not show that the command is missing
 	if f, failed := err.(*verdict.Failure); failed && !strings.Contains(want.Text, "wrong number of arguments") {
 		f.Absent = verdict.MissingCommandIn(w.Last.Request, value)

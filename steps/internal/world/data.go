@@ -10,7 +10,6 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
-	"github.com/clusterspec/clusterspec/steps/internal/show"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
 )
@@ -133,11 +132,11 @@ func (w *World) CheckKeys(m *cluster.Member, got, want []string) error {
 	for i := range max(len(got), len(want)) {
 		switch {
 		case i >= len(want) || i < len(got) && got[i] < want[i]:
-			return w.Check(m.Name, false, fmt.Sprintf("%d keys with %q among them", len(got), got[i]),
-				fmt.Sprintf("%d keys without it", len(want)))
+			return w.Check(m.Name, false, fmt.Sprintf("the key %q, among %d keys", got[i], len(got)),
+				fmt.Sprintf("no key %q, and %d other keys", got[i], len(want)))
 		case i >= len(got) || got[i] > want[i]:
-			return w.Check(m.Name, false, fmt.Sprintf("%d keys without %q", len(got), want[i]),
-				fmt.Sprintf("%d keys with it", len(want)))
+			return w.Check(m.Name, false, fmt.Sprintf("no key %q, and %d other keys", want[i], len(got)),
+				fmt.Sprintf("the key %q, among %d keys", want[i], len(want)))
 		}
 	}
 	return w.Check(m.Name, true, "", "")
@@ -203,8 +202,8 @@ func (w *World) CheckContents(m string, got, want map[string]sample.Content, sla
 		same := g.HasValueOf(x) && max(g.Expires-x.Expires, x.Expires-g.Expires) <= slack
 		var found, wanted string
 		if !same { // formatting all values would take long
-			found, wanted = fmt.Sprintf("key %q: %s", key, show.Text(g.String())),
-				fmt.Sprintf("key %q: %s", key, show.Text(x.String()))
+			found, wanted = g.Difference(x)
+			found, wanted = fmt.Sprintf("key %q: %s", key, found), fmt.Sprintf("key %q: %s", key, wanted)
 		}
 		if err := w.Check(m, same, found, wanted); err != nil {
 			return err

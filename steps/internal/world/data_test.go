@@ -22,9 +22,9 @@ func TestCheckContents(t *testing.T) {
 	}{
 		"as it was":          {map[string]sample.Content{"a": text("x", 50_900), "b": list}, ""},
 		"a key is gone":      {map[string]sample.Content{"a": text("x", 50_000)}, "nothing"},
-		"another value":      {map[string]sample.Content{"a": text("z", 50_000), "b": list}, `string ["z"]`},
+		"another value":      {map[string]sample.Content{"a": text("z", 50_000), "b": list}, `the string "z"`},
 		"it expires late":    {map[string]sample.Content{"a": text("x", 52_000), "b": list}, "52000"},
-		"it expires no more": {map[string]sample.Content{"a": text("x", -1), "b": list}, "-1"},
+		"it expires no more": {map[string]sample.Content{"a": text("x", -1), "b": list}, "never expires"},
 	} {
 		err := w.CheckContents("A", c.got, want, sample.ExpirySlack)
 		if (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {

@@ -45,6 +45,7 @@ type World struct {
 	clients      map[string]*Client
 	NamedClients []*NamedClient
 	Last         Reply
+	expiries     expiries
 	sentBGSAVE   bool // a client has sent BGSAVE
 	Data         Dataset
 	Writer       *workload.ClusterClient // the last cluster client that wrote
@@ -77,7 +78,7 @@ type Reply struct {
 // New returns the World of a scenario. It has no cluster until a step takes one.
 func New(ctx context.Context, o Options) *World {
 	w := &World{Options: o, Ctx: ctx, NodeTimeout: o.Pool.NodeTimeout, clients: map[string]*Client{},
-		Reusable: true}
+		Reusable: true, expiries: expiries{}}
 	if o.Pool.Records {
 		w.recorder = &cluster.Recorder{}
 	}

@@ -223,7 +223,7 @@ func withoutLocalFields(v wire.Value) wire.Value {
 func (t *topic) checkKeyStates(name string, got, want map[string]keyState, slack int64) error {
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		g, x := got[key], want[key]
-		found, wanted := fromDifference(g.text, x.text)
+		found, wanted := show.FromDifference(g.text, x.text), show.FromDifference(x.text, g.text)
 		if err := t.Check(name, g.text == x.text, show.Text(fmt.Sprintf("key %q: %s", key, found)),
 			show.Text(fmt.Sprintf("key %q: %s", key, wanted))); err != nil {
 			return err
@@ -235,18 +235,4 @@ func (t *topic) checkKeyStates(name string, got, want map[string]keyState, slack
 		}
 	}
 	return t.CheckEqual(name, fmt.Sprintf("%d keys", len(got)), fmt.Sprintf("%d keys", len(want)))
-}
-
-// fromDifference returns the parts of two texts around the first difference.
-func fromDifference(a, b string) (string, string) {
-	if a == b {
-		return "", ""
-	}
-	at := 0
-	for at < len(a) && at < len(b) && a[at] == b[at] {
-		at++
-	}
-	const before = 40
-	from := max(0, at-before)
-	return a[from:], b[from:]
 }

@@ -1,7 +1,10 @@
 package config
 
 import (
+	"strconv"
+
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
@@ -11,6 +14,8 @@ func (t *topic) configActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`"([^"]*)" is set to "([^"]*)" on `+step.Who, t.setOptionOn),
 		step.Define(`node `+step.Node+` evicts by the policy "([^"]*)", if it has it`, t.evictsBy),
+		step.Define(`maxmemory of node `+step.Node+` is set to (\d+) bytes less than it uses`, t.limitMemory).
+			Sends("INFO memory"),
 	}
 }
 
@@ -21,6 +26,24 @@ func (t *topic) setOptionOn(name, value, subject string) error {
 		return err
 	}
 	return t.Each(subject, func(m *cluster.Member) error { return t.SetOptionOf(m, name, value) })
+}
+
+// limitMemory sets maxmemory below what the node uses now, which depends on the server and its allocator.
+func (t *topic) limitMemory(name string, less int) error {
+	m, err := t.Node(name)
+	if err != nil {
+		return err
+	}
+	info, err := m.Info(t.Ctx, "INFO", "memory")
+	if err != nil {
+		return t.NoAnswer(m, err)
+	}
+	used := parse.Number(info["used_memory"])
+	if err := t.Check(name, used > less, "used_memory "+info["used_memory"],
+		"used_memory above "+strconv.Itoa(less)); err != nil {
+		return err
+	}
+	return t.SetOptionOf(m, "maxmemory", strconv.Itoa(used-less))
 }
 
 // evictsBy sets a maxmemory-policy that only some servers have.

@@ -36,6 +36,7 @@ func (t *topic) atomicMigrationStatements() []step.Sentence {
 			t.atomicMoveIsRefused),
 		step.Define(`node `+step.Node+` says that the atomic move (is under way|has succeeded|has failed)`,
 			t.atomicMoveIs),
+		step.Define(`the atomic move has ended`, t.atomicMoveHasEnded),
 		step.Define(`the clients saw MOVED, and neither ASK nor TRYAGAIN`, t.clientsSawOnlyMoved),
 		step.Define(`no client has waited longer than half a node timeout`, t.noClientWaitedLong),
 	}
@@ -180,6 +181,18 @@ func (t *topic) atomicMoveIs(name, want string) error {
 		return t.Check(name, got == want, fmt.Sprintf("a migration that %s: %s", got, entry), "one that "+want)
 	}
 	return t.Check(name, false, "no migration of slots "+t.atomic.slots+" in "+reply.String(), "one that "+want)
+}
+
+// atomicMoveHasEnded checks that the node that was asked for the last migration says that it has succeeded or failed.
+func (t *topic) atomicMoveHasEnded() error {
+	if !t.atomic.started {
+		return verdict.InvalidStep("no atomic move has begun")
+	}
+	name := t.atomic.commandNode().Name
+	if t.atomicMoveIs(name, "has failed") == nil {
+		return nil
+	}
+	return t.atomicMoveIs(name, "has succeeded")
 }
 
 // endAtomicMoves cancels unfinished migrations, so that the next scenario can use the cluster.

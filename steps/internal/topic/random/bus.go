@@ -147,6 +147,10 @@ func (run *busModelRun) beginRound(round int) error {
 	if err := run.expectOK([][]string{{"CONFIG", "SET", target.NodeTimeoutOption, endlessMillis}}); err != nil {
 		return err
 	}
+	// On a slow machine the node may have suspected others just before. Their PONGs still clear that.
+	if err := t.Within(world.JoinTimeouts, func() error { return run.checkView(m) }); err != nil {
+		return err
+	}
 	for _, p := range run.puppets[model.FirstPeer:] {
 		p.Silence(true) // a PONG would repeat a claim at a moment that the model does not know
 	}
