@@ -186,7 +186,7 @@ func (n *memoryNode) begin(options []string) error {
 		return errors.New(d.exit.Message)
 	}
 	n.conn = life.Accept(d.now(), node.Client, netip.AddrPort{}, netip.AddrPort{})
-	if n.streams != nil { // its histories change aof-use-rdb-preamble, and so the name of an unfinished base file
+	if n.streams != nil { // its histories change aof-use-rdb-preamble, and so an unfinished base file's name
 		return nil
 	}
 	return n.findStrays()
