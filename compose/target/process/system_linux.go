@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/clusterspec/clusterspec/compose/target/internal/proc"
@@ -49,6 +50,9 @@ func hasThreadOutside(dir string, group int, states string) bool {
 
 // straysBelow lists the descendants of a process that are not in a group. It leaves out those that have joined ours.
 func straysBelow(pid, group int) (found []stray) {
+	if !procIsOurs() {
+		return nil
+	}
 	for _, child := range proc.Children(pid) {
 		_, of := threadState(filepath.Join(procDir(child), "stat"))
 		if of > 1 && of != group && of != syscall.Getpgrp() {
@@ -58,6 +62,13 @@ func straysBelow(pid, group int) (found []stray) {
 	}
 	return found
 }
+
+// procIsOurs reports whether /proc has our process ids. In a PID namespace that has not mounted its own, the same
+// numbers are those of other processes.
+var procIsOurs = sync.OnceValue(func() bool {
+	self, err := os.Readlink("/proc/self")
+	return err == nil && self == strconv.Itoa(os.Getpid())
+})
 
 func procDir(pid int) string { return "/proc/" + strconv.Itoa(pid) }
 
