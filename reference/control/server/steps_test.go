@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
-	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
@@ -204,7 +203,7 @@ func TestLargeKey(t *testing.T) {
 			step.Replies[0].List[1] = "40"
 		}
 	}
-	if risks := x.risks(x.look()); !strings.HasPrefix(risks, `large-key: the key "{b}large"`) {
+	if risks := x.risks(x.move(), x.look()); !strings.HasPrefix(risks, `large-key: the key "{b}large"`) {
 		t.Errorf("the risks are %q", risks)
 	}
 	op := x.run()
@@ -215,35 +214,4 @@ func TestLargeKey(t *testing.T) {
 	x.record(journal.Entry{Operation: x.id, Ask: &journal.Ask{Force: true}})
 	x.ask(journal.Running)
 	x.checkCompleted()
-}
-
-func TestVersionsThatCannotReadEachOther(t *testing.T) {
-	t.Parallel()
-	x := newTrial(t)
-	for _, c := range []struct {
-		from, to string
-		readable bool
-	}{
-		{"6.2.14", "7.0.15", true}, {"7.2.6", "7.0.15", false}, {"8.4.0", "7.4.1", true}, {"8.8.0", "8.6.1", false},
-		{"7.2.6", "valkey 9.1.0", true}, {"7.4.1", "valkey 9.1.0", false}, {"7.4.1", "valkey 8.1.7", false},
-		{"valkey 8.1.7", "7.2.6", true}, {"valkey 9.0.4", "valkey 8.1.7", false}, {"valkey 9.1.0", "8.8.0", false},
-	} {
-		seen := x.look()
-		seen.Node(x.idOf(source)).Stats.Version, seen.Node(x.idOf(target)).Stats.Version = c.from, c.to
-		if risks := x.risks(seen); (risks == "") != c.readable || !c.readable && !strings.HasPrefix(risks, "version") {
-			t.Errorf("from %s to %s the risks are %q", c.from, c.to, risks)
-		}
-	}
-}
-
-// risks returns the risks of the move as lines.
-func (x *trial) risks(seen *topology.Cluster) (text string) {
-	var found work.Findings
-	if x.follow(work.Examine(x.move(), seen, &found)); found.Err != nil {
-		x.t.Fatal(found.Err)
-	}
-	for _, risk := range found.Risks {
-		text += risk.Kind + ": " + risk.Detail + "\n"
-	}
-	return text
 }
