@@ -92,7 +92,7 @@ func (s *Server) Restart() error {
 		close(exited)
 	}(s.cmd)
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); {
-		if reply, err := s.Do("PING"); err == nil && !strings.HasPrefix(reply, "-LOADING") {
+		if reply, err := s.Do("PING"); err == nil && !strings.HasPrefix(reply, "-LOADING") && s.hasItsPort() {
 			return nil
 		}
 		select {
@@ -102,6 +102,14 @@ func (s *Server) Restart() error {
 		}
 	}
 	return fmt.Errorf("redis-server %s does not serve after %v: %s", strings.Join(args, " "), patience, s.Log())
+}
+
+// hasItsPort reports whether it is this server that answers, and not another one that has taken the port first. If
+// INFO is refused, as without a password, there is no way to tell.
+func (s *Server) hasItsPort() bool {
+	info, err := s.Do("INFO server")
+	own := fmt.Sprintf("process_id:%d\r\n", s.cmd.Process.Pid)
+	return err == nil && (strings.HasPrefix(info, "-") || strings.Contains(info, own))
 }
 
 // Kill kills the server, if it is running.
