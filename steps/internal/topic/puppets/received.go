@@ -206,7 +206,8 @@ func (t *topic) hasSentOffset(of, name string) error {
 	return t.Check(of, sent > asked, fmt.Sprintf("%d pongs for %d pings", sent, asked), "an unrequested pong")
 }
 
-// pingsInTime checks the longest time between two pings of each node, and since the last.
+// pingsInTime checks the longest time between two pings of each node, and since the last. A MEET is a ping too: nodes
+// send it in place of one to a peer that has never pinged them, as a puppet has not.
 func (t *topic) pingsInTime(name, share string) error {
 	p, err := t.Puppet(name)
 	if err != nil {
@@ -219,7 +220,7 @@ func (t *topic) pingsInTime(name, share string) error {
 	return t.Each("every running node", func(m *cluster.Member) error {
 		last, pause := time.Time{}, time.Duration(0)
 		for _, s := range p.Log.All() {
-			if s.From != m.ID || s.Frame.Type != bus.Ping {
+			if s.From != m.ID || s.Frame.Type != bus.Ping && s.Frame.Type != bus.Meet {
 				continue
 			}
 			if !last.IsZero() {
