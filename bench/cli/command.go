@@ -102,6 +102,8 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 	flags.IntSliceVar(&w.SimulatedNodes, "grow-simulated", w.SimulatedNodes,
 		"growth: sizes of clusters in the reference's simulator")
 	chosen.add(flags)
+	flags.BoolVar(&o.Portable, "portable", false,
+		"generate load with package net, as on systems without epoll")
 	flags.BoolVar(&o.Destructive, "destructive", false,
 		"allow writing to a running cluster (addr:...)")
 	connect.add(flags)
@@ -156,7 +158,10 @@ func availableTargets(ctx context.Context, defaults []string, out io.Writer) (fo
 func runCommand(cmd *cobra.Command, o measure.Options, out string, noReport bool) error {
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
-	text := cmd.OutOrStdout()
+	text, environment := cmd.OutOrStdout(), o.Environment()
+	for _, note := range environment.Notes() {
+		fmt.Fprintln(text, note)
+	}
 	result, files, err := measure.Run(ctx, o, &measure.Console{Text: text, Progress: cmd.ErrOrStderr()})
 	if result == nil || result.IsEmpty() && (err != nil || result.Interrupted) {
 		return cmp.Or(err, context.Cause(ctx)) // nothing was measured: keep the files of the last run

@@ -1,5 +1,5 @@
 // Package figures measures single quantities, with the targets taking turns: the cost of a redirection, the speed of
-// slot migration, the time of cluster queries, and the memory for a key or a connection.
+// slot migration, the time of cluster queries, and the memory for a key, a connection or a full sync.
 package figures
 
 import (
@@ -69,7 +69,7 @@ type subject interface {
 }
 
 var groups = slices.Concat([]group{lookup, redirection, migrations, atomics}, queries,
-	[]group{footprint, work, applications}, commands, []group{movedReplies}, benchmarks, tails, serverTimes,
+	[]group{footprint, peak, work, applications}, commands, []group{movedReplies}, benchmarks, tails, serverTimes,
 	[]group{slotMoves, readsDuringMove})
 
 // Groups returns the names of the groups that are measured by default.

@@ -29,8 +29,9 @@ type Report struct {
 	Began       time.Time          `json:"began"` // by the worker's clock
 	Interrupted bool               `json:"interrupted,omitempty"`
 	Counts      load.Counts        `json:"counts"`
-	Elapsed     time.Duration      `json:"elapsedNanos"` // from the first request to the last reply
-	OwnCPU      time.Duration      `json:"ownCpuNanos"`  // processor time of the generator
+	Elapsed     time.Duration      `json:"elapsedNanos"`        // from the first request to the last reply
+	OwnCPU      time.Duration      `json:"ownCpuNanos"`         // processor time of the generator
+	Busy        time.Duration      `json:"busyNanos,omitempty"` // see load.Sample
 	// Latency and Lateness are complete .hlog files, with a histogram of nanoseconds for each second.
 	Latency  string `json:"latency"`
 	Lateness string `json:"lateness"`
@@ -66,7 +67,7 @@ func WriteReport(w io.Writer, r *Report) error {
 // sample returns the measurements, and the latencies by second.
 func (r *Report) sample() (_ *load.Sample, seconds []*hdrhistogram.Histogram, err error) {
 	s := load.NewSample()
-	s.Counts, s.Elapsed, s.OwnCPU = r.Counts, r.Elapsed, r.OwnCPU
+	s.Counts, s.Elapsed, s.OwnCPU, s.Busy = r.Counts, r.Elapsed, r.OwnCPU, r.Busy
 	if seconds, err = addUp(s.Latency, r.Latency); err != nil {
 		return nil, nil, fmt.Errorf("the latencies of worker %d: %w", r.Index, err)
 	}

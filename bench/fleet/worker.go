@@ -92,7 +92,7 @@ func (r *Report) take(samples []*load.Sample) error {
 		at = at.Add(s.Elapsed)
 		total.Merge(s)
 	}
-	r.Counts, r.Elapsed, r.OwnCPU = total.Counts, total.Elapsed, total.OwnCPU
+	r.Counts, r.Elapsed, r.OwnCPU, r.Busy = total.Counts, total.Elapsed, total.OwnCPU, total.Busy
 	latencies, err := latency.Text(fmt.Sprintf("Latencies in nanoseconds of worker %d", r.Index))
 	latenesses, err2 := lateness.Text(fmt.Sprintf("Nanoseconds after the due time at which worker %d sent", r.Index))
 	r.Latency, r.Lateness = string(latencies), string(latenesses)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterspec/clusterspec/bench/internal/cputime"
 	"github.com/clusterspec/clusterspec/bench/result"
 )
 
@@ -25,7 +26,7 @@ func simulate(ctx context.Context, o Options, starting func(name string), costs 
 			break
 		}
 		starting(fmt.Sprintf("growth by nodes, %d in the simulator", nodes))
-		sent, usage, err := o.Simulate(nodes, nodesTimeout, idleDuration, ownCPU)
+		sent, usage, err := o.Simulate(nodes, nodesTimeout, idleDuration, cputime.Own)
 		if err != nil {
 			return fmt.Errorf("simulating a cluster of %d nodes: %w", nodes, err)
 		}

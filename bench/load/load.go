@@ -1,8 +1,9 @@
 // Package load sends requests to a cluster and measures throughput and latency.
 //
-// A Generator is a single goroutine on one thread, with its own epoll loop and RESP code, because it has to be cheaper
-// than what it measures. Requests are rendered from templates, keys are drawn in advance, and replies are compared with
-// the expected bytes and only parsed if they differ. It keeps the slot map itself and follows MOVED and ASK.
+// A Generator is a single loop with its own RESP code, because it has to be cheaper than what it measures. Requests are
+// rendered from templates, keys are drawn in advance, and replies are compared with the expected bytes and only parsed
+// if they differ. It keeps the slot map itself and follows MOVED and ASK. On Linux the loop waits with epoll, on one
+// thread; elsewhere package net moves its bytes, which costs more.
 //
 // In a closed loop each connection sends its next batch when the previous one is answered. That finds the maximal
 // throughput, but its latencies are those of a server that is never asked faster than it answers. In an open loop a

@@ -111,8 +111,11 @@ type Sample struct {
 	Lateness *hdrhistogram.Histogram
 	// Elapsed is the time from the first request to the last reply.
 	Elapsed time.Duration
-	// OwnCPU is the processor time of the generator's thread.
+	// OwnCPU is the processor time of the generator.
 	OwnCPU time.Duration
+	// Busy is how long a generator with several threads could not have done more. With one thread it is 0, and OwnCPU
+	// says that.
+	Busy time.Duration
 }
 
 // NewSample returns an empty sample.
@@ -122,7 +125,7 @@ func NewSample() *Sample { return &Sample{Latency: NewHistogram(), Lateness: New
 func (s *Sample) Reset() {
 	s.Latency.Reset()
 	s.Lateness.Reset()
-	s.Counts, s.Elapsed, s.OwnCPU = Counts{}, 0, 0
+	s.Counts, s.Elapsed, s.OwnCPU, s.Busy = Counts{}, 0, 0, 0
 }
 
 // Merge adds another sample.
@@ -132,6 +135,7 @@ func (s *Sample) Merge(o *Sample) {
 	s.Counts.add(&o.Counts)
 	s.Elapsed += o.Elapsed
 	s.OwnCPU += o.OwnCPU
+	s.Busy += o.Busy
 }
 
 // Rate is the number of replies per second.
@@ -161,7 +165,11 @@ const (
 
 // Trust returns an error if the generator was the bottleneck, so that the sample says nothing about the server.
 func (s *Sample) Trust() error {
-	if share := s.OwnShare(); share > MaxOwnShare {
+	if share := s.Busy.Seconds() / s.Elapsed.Seconds(); s.Busy > 0 && share > MaxOwnShare {
+		return fmt.Errorf("invalid: the generator was the bottleneck, busy for %.0f %% of the time (%.0f %% at most)",
+			100*min(share, 1), 100*MaxOwnShare)
+	}
+	if share := s.OwnShare(); s.Busy == 0 && share > MaxOwnShare {
 		return fmt.Errorf("invalid: the generator was the bottleneck, using %.0f %% of a core (%.0f %% at most)",
 			100*share, 100*MaxOwnShare)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/figures"
 	"github.com/clusterspec/clusterspec/bench/gate"
 	"github.com/clusterspec/clusterspec/bench/growth"
+	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/rig"
 	"github.com/clusterspec/clusterspec/bench/serving"
@@ -40,6 +41,8 @@ type Options struct {
 	Gates []gate.Gate
 	// Destructive allows writing to a cluster that is already running.
 	Destructive bool
+	// Portable generates load with package net, as on systems without epoll.
+	Portable bool
 	// Ways holds the TLS and password settings.
 	Ways rig.Ways
 	// Suite and Command are recorded in the result: the version of this program and its command line.
@@ -81,6 +84,13 @@ func (o Options) Validate() error {
 		o.Growth.Validate())
 }
 
+// Environment describes the machine and the generator before a run.
+func (o Options) Environment() result.Environment {
+	e := result.NewEnvironment()
+	e.Portable = e.Portable || o.Portable
+	return e
+}
+
 func (o Options) measures(part string) bool { return slices.Contains(o.Parts, part) }
 
 // Estimate is the approximate duration.
@@ -120,6 +130,9 @@ func (o Options) growth() growth.Options {
 	if !slices.ContainsFunc(o.Targets, rig.IsReference) {
 		o.Growth.Simulate, o.Growth.SimulatedNodes = nil, nil // the simulator runs the reference's code
 	}
+	if !result.HasProc() {
+		o.Growth.Targets = nil
+	}
 	return o.Growth
 }
 
@@ -144,9 +157,12 @@ func Run(ctx context.Context, o Options, listen Listener) (_ *result.Result, fil
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, done()) }()
+	if o.Portable {
+		ctx = load.WithPortable(ctx)
+	}
 	r := &result.Result{
 		Schema: result.Schema, Suite: o.Suite, Command: o.Command, Seed: o.Seed,
-		Started: time.Now().UTC(), Environment: result.NewEnvironment(),
+		Started: time.Now().UTC(), Environment: o.Environment(),
 	}
 	m := &measurement{options: o, listen: listen, result: r, files: make(map[string][]byte), begun: time.Now()}
 	err = m.all(ctx)

@@ -126,6 +126,9 @@ func writeMethod(b *strings.Builder, r *result.Result) {
 		"of the processors' time stolen.\n",
 		orUnknown(e.CPU), e.Cores, e.OS, orUnknown(e.Kernel), e.GoVersion, e.MaxProcs, orUnknown(e.LoadBefore),
 		orUnknown(e.LoadAfter), 100*e.StealShare)
+	for _, note := range e.Notes() {
+		fmt.Fprintf(b, "- %s\n", note)
+	}
 	fmt.Fprintf(b, "- clusterspec %s, seed %d, %s to %s: `%s`\n", orUnknown(r.Suite), r.Seed,
 		r.Started.Format(time.RFC3339), r.Finished.Format(time.RFC3339), strings.Join(r.Command, " "))
 }

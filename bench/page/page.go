@@ -253,7 +253,7 @@ func machine(e *result.Environment) []fact {
 	if e.StealShare > maxSteal {
 		steal += ": the hypervisor took too much for reliable results"
 	}
-	return []fact{
+	facts := []fact{
 		{"Machine", fmt.Sprintf("%s, %d cores, %s", known(e.CPU), e.Cores, memory), false},
 		{"System", fmt.Sprintf("%s, kernel %s, clock governor %s, %s open files", e.OS, known(e.Kernel),
 			known(e.Governor), known(e.OpenFiles)), false},
@@ -261,4 +261,8 @@ func machine(e *result.Environment) []fact {
 		{"Load average", fmt.Sprintf("%s before, %s after", known(e.LoadBefore), known(e.LoadAfter)), false},
 		{"Stolen", steal, e.StealShare > maxSteal},
 	}
+	for _, note := range e.Notes() {
+		facts = append(facts, fact{"Limit", note, false})
+	}
+	return facts
 }

@@ -1,10 +1,13 @@
 package result
 
 import (
+	"context"
 	"os"
 	"runtime"
 	"strconv"
 	"strings"
+
+	"github.com/clusterspec/clusterspec/bench/load"
 )
 
 // Environment describes the machine, as far as it may explain the results. Unknown values are empty.
@@ -22,6 +25,10 @@ type Environment struct {
 	LoadAfter   string `json:"loadAfter,omitempty"`
 	// StealShare is the fraction of processor time that a hypervisor took away during the run.
 	StealShare float64 `json:"stealShare"`
+	// Portable says that the load generator used package net, not epoll.
+	Portable bool `json:"portable,omitempty"`
+	// NoProc says that the system has no /proc, so that nothing is known about the processes of servers.
+	NoProc bool `json:"noProc,omitempty"`
 
 	begun ticks
 }
@@ -34,7 +41,23 @@ func NewEnvironment() Environment {
 		Kernel: line("/proc/sys/kernel/osrelease"), CPU: field("/proc/cpuinfo", "model name"),
 		Governor:    line("/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor"),
 		MemoryBytes: memory(), OpenFiles: openFiles(), LoadBefore: loadAverage(), begun: readTicks(),
+		Portable: load.IsPortable(context.Background()), NoProc: !HasProc(),
 	}
+}
+
+// HasProc reports whether the system has Linux's /proc.
+func HasProc() bool { return line("/proc/self/status") != "" }
+
+// Notes say how the system has limited the run.
+func (e *Environment) Notes() (notes []string) {
+	if e.Portable {
+		notes = append(notes, "The load generator uses package net, and is the bottleneck sooner than with epoll.")
+	}
+	if e.NoProc {
+		notes = append(notes, "Left out, since this system has no /proc: the servers' processor time, "+
+			"the figures footprint and peak, those of work except slot-trips, and growth outside of the simulator.")
+	}
+	return notes
 }
 
 // Finish adds what is known after the run.

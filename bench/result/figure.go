@@ -38,7 +38,7 @@ type Measured struct {
 }
 
 // notMeasurable is the default reason for a missing value.
-const notMeasurable = "it is not a local process, does not support this, or the value is too small to measure"
+const notMeasurable = "it is not a local process in /proc, does not support this, or the value is too small to measure"
 
 // Add adds a trial. NaN means that nothing could be measured.
 func (m *Measured) Add(v float64) {

@@ -30,8 +30,9 @@ func secured(t *testing.T) (context.Context, *Server) {
 // The load generator works with TLS, also for data that exceeds a TLS record or the kernel's buffer.
 func TestLoadOnSecuredServers(t *testing.T) {
 	ctx, s := secured(t)
-	for _, valueBytes := range []int{64, 100_000} {
-		for _, pipeline := range []int{1, 100} {
+	for _, c := range []struct{ valueBytes, pipeline int }{{64, 1}, {64, 100}, {100_000, 1}, {100_000, 100}} {
+		valueBytes, pipeline := c.valueBytes, c.pipeline
+		for _, ctx := range []context.Context{ctx, load.WithPortable(ctx)} {
 			g, err := load.Open(ctx, load.Config{
 				Addrs: s.Addrs, Connections: 3, Pipeline: pipeline, Seed: 1, Timeout: time.Minute,
 				Workload: load.Workload{ReadShare: 0.5, Keys: 100,

@@ -12,10 +12,11 @@ import (
 )
 
 // Shape is a cluster to be formed. The first nodes are primaries, which share the slots evenly. The first replica of
-// each primary follows, then the second.
+// each primary follows, then the second, and then the spares.
 type Shape struct {
 	Primaries   int
 	Replicas    int // of each primary
+	Spares      int // further nodes, without slots
 	NodeTimeout time.Duration
 	// Options are further settings of all nodes.
 	Options map[string]string
@@ -26,7 +27,7 @@ func (s Shape) Slots(index int) wire.SlotRange {
 	return wire.SlotRange{From: index * wire.Slots / s.Primaries, To: (index+1)*wire.Slots/s.Primaries - 1}
 }
 
-func (s Shape) nodes() int { return s.Primaries * (1 + s.Replicas) }
+func (s Shape) nodes() int { return s.Primaries*(1+s.Replicas) + s.Spares }
 
 // formingLimit limits the forming of a cluster. Redis waits for seconds before it serves clients and before the first
 // snapshot, even on a fast machine.
@@ -81,7 +82,7 @@ func (s *Server) form(ctx context.Context, shape Shape) error {
 	if err := s.Until(ctx, s.knowsAll); err != nil {
 		return err
 	}
-	for i, addr := range s.Addrs[shape.Primaries:] {
+	for i, addr := range s.Addrs[shape.Primaries : s.Nodes-shape.Spares] {
 		id, err := Text(ctx, s.Addrs[i%shape.Primaries], "CLUSTER", "MYID")
 		if err != nil {
 			return err

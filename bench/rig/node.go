@@ -149,9 +149,9 @@ func (s *Server) describe(ctx context.Context) error {
 	return nil
 }
 
-// PID is a node's process id; 0 if it is not a process of this machine.
+// PID is a node's process id; 0 if it is not a process that /proc shows.
 func (s *Server) PID(index int) int {
-	if local, can := s.Cluster.Nodes()[index].(localProcess); can {
+	if local, can := s.Cluster.Nodes()[index].(localProcess); can && result.HasProc() {
 		return local.PID()
 	}
 	return 0

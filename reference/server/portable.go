@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"net/netip"
 	"time"
@@ -85,11 +86,21 @@ func (l *portable) callWaiting() {
 	}
 }
 
+// accept accepts connections until the listener is closed. Other errors pass, such as the lack of file descriptors.
 func (l *portable) accept(listener net.Listener, kind node.Kind) {
+	const pause = 10 * time.Millisecond
 	for {
 		accepted, err := listener.Accept()
-		if err != nil {
+		if errors.Is(err, net.ErrClosed) {
 			return
+		}
+		if err != nil {
+			select {
+			case <-time.After(pause):
+				continue
+			case <-l.ended:
+				return
+			}
 		}
 		_, forTLS := listener.(tlsListener)
 		taken := l.do(func() {

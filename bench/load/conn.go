@@ -1,11 +1,5 @@
 package load
 
-import (
-	"syscall"
-
-	"golang.org/x/sys/unix"
-)
-
 // batch is a number of requests that are sent together, or a single one that was redirected.
 type batch struct {
 	requests []entry
@@ -25,23 +19,22 @@ const (
 
 // conn is one connection of the generator. Its batches are queued in the order they were sent.
 type conn struct {
-	tag   int32 // index in Generator.conns
-	node  *node
-	fd    int
-	state connState
+	tag    int32 // index in Generator.conns
+	node   *node
+	state  connState
+	socket socket // nil unless it is up
 
 	in       []byte // in[from:to] is received but not parsed
 	from, to int
 	out      []byte // out[sent:] is not sent yet
 	sent     int
-	writable bool // whether to poll for room to write
 
 	inFlight queue
 	done     int  // replies received for the first batch
 	busy     bool // a closed-loop batch is in flight
 
 	secured *secured // nil: plain text
-	attempt int      // number of the current background connect; results of earlier ones are ignored
+	attempt int      // number of the current attempt to connect; results of earlier ones are ignored
 
 	unsent  []int64 // for each batch added to out since the last flush, when it could have been sent
 	retryAt int64   // when to reconnect
@@ -55,73 +48,60 @@ const (
 
 func newConn(tag int32, n *node, w Workload) *conn {
 	reply := max(1, w.KeysPerRequest) * (w.ValueBytes + replyOverhead)
-	return &conn{tag: tag, node: n, fd: -1, in: make([]byte, max(minInputBytes, 2*reply))}
+	return &conn{tag: tag, node: n, in: make([]byte, max(minInputBytes, 2*reply))}
 }
 
-// flush sends what the kernel accepts, and polls for room for the rest. It returns false if the connection is broken.
-func (c *conn) flush(p *poller) bool {
+// flush sends what the socket accepts, and waits for room for the rest. It returns false if the connection is broken.
+func (c *conn) flush() bool {
 	if c.state != up {
 		return true
 	}
 	for c.sent < len(c.out) || c.secured.hasUnsent() {
-		n, errno := c.send(c.out[c.sent:])
-		if errno != 0 {
-			return isTemporary(errno) && c.wantRoom(p, true)
+		n, alive := c.send(c.out[c.sent:])
+		if c.sent += n; !alive {
+			return false
 		}
-		c.sent += n
+		if n == 0 && (c.sent < len(c.out) || c.secured.hasUnsent()) {
+			return c.socket.wantRoom(true)
+		}
 	}
 	c.out, c.sent = c.out[:0], 0
-	return c.wantRoom(p, false)
+	return c.socket.wantRoom(false)
 }
 
-// send passes bytes to the kernel, which may accept only some.
-func (c *conn) send(b []byte) (int, syscall.Errno) {
+// send passes bytes to the socket, which may accept only some.
+func (c *conn) send(b []byte) (n int, alive bool) {
 	if c.secured != nil {
 		return c.secured.send(b)
 	}
-	return send(c.fd, b)
-}
-
-func (c *conn) wantRoom(p *poller, want bool) bool {
-	if c.writable == want {
-		return true
-	}
-	c.writable = want
-	return p.watch(c.fd, c.tag, true, want) == nil
+	return c.socket.send(b)
 }
 
 // receive reads once. It returns false if the connection is broken.
-func (c *conn) receive() bool {
+func (c *conn) receive() (alive bool) {
 	if c.from > 0 && c.to > len(c.in)/2 {
 		c.to = copy(c.in, c.in[c.from:c.to])
 		c.from = 0
 	}
+	var n int
 	if c.secured != nil {
-		n, alive := c.secured.receive(c.in[c.to:])
-		c.to += n
-		return alive
-	}
-	n, errno := receive(c.fd, c.in[c.to:])
-	if errno != 0 {
-		return isTemporary(errno)
+		n, alive = c.secured.receive(c.in[c.to:])
+	} else {
+		n, alive = c.socket.receive(c.in[c.to:])
 	}
 	c.to += n
-	return n > 0
+	return alive
 }
 
 // reset closes the socket and resets the connection's state.
 func (c *conn) reset() {
-	if c.fd >= 0 {
-		unix.Close(c.fd)
+	if c.socket != nil {
+		c.socket.close()
 	}
-	c.fd, c.state, c.busy, c.writable, c.secured = -1, down, false, false, nil
+	c.socket, c.state, c.busy, c.secured = nil, down, false, nil
 	c.from, c.to, c.done, c.sent = 0, 0, 0, 0
 	c.out, c.unsent = c.out[:0], c.unsent[:0]
 	c.inFlight.clear()
-}
-
-func isTemporary(errno syscall.Errno) bool {
-	return errno == unix.EAGAIN || errno == unix.EINTR || errno == unix.ENOBUFS
 }
 
 // queue is a ring buffer of batches.

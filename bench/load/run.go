@@ -29,7 +29,8 @@ func (g *Generator) RunIntervals(ctx context.Context, d, every time.Duration, p 
 	intervals := g.intervals
 	g.every, g.intervals = 0, nil
 	for i, s := range intervals {
-		s.Elapsed, s.OwnCPU = every, total.OwnCPU/time.Duration(len(intervals))
+		parts := time.Duration(len(intervals))
+		s.Elapsed, s.OwnCPU, s.Busy = every, total.OwnCPU/parts, total.Busy/parts
 		if i+1 == len(intervals) {
 			s.Elapsed = max(0, total.Elapsed-time.Duration(i)*every)
 		}

@@ -19,11 +19,12 @@ func TestPollerWithoutPwait2(t *testing.T) {
 			t.Log("this kernel takes no rules: ", err)
 			return
 		}
-		p, err := newPoller()
+		opened, err := newEpoll()
 		if err != nil {
 			t.Error(err)
 			return
 		}
+		p := opened.(*epoll)
 		defer p.close()
 		var ends [2]int
 		if err := unix.Pipe2(ends[:], unix.O_CLOEXEC|unix.O_NONBLOCK); err != nil {
@@ -32,14 +33,14 @@ func TestPollerWithoutPwait2(t *testing.T) {
 		}
 		defer unix.Close(ends[0])
 		defer unix.Close(ends[1])
-		if err := p.watch(ends[0], 7, false, false); err != nil {
+		if err := (&epollSocket{fd: ends[0], epoll: p.fd, tag: 7}).watch(unix.EPOLL_CTL_ADD); err != nil {
 			t.Error(err)
 		}
 		if got := p.wait(time.Millisecond); len(got) != 0 || !p.coarse {
 			t.Errorf("%d events before there was anything, and the call was not refused: %v", len(got), !p.coarse)
 		}
 		unix.Write(ends[1], []byte("x"))
-		if got := p.wait(time.Millisecond); len(got) != 1 || got[0].Fd != 7 {
+		if got := p.wait(time.Millisecond); len(got) != 1 || got[0] != (event{tag: 7, readable: true}) {
 			t.Errorf("there is data, and the poller says %v", got)
 		}
 	}()

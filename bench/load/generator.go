@@ -17,7 +17,7 @@ type Generator struct {
 	way     access.Access // for all connections
 	render  *renderer
 	expect  *expectations
-	poller  *poller
+	network network
 	entries []entry
 	slots   []uint16 // slot of each key; only set if there are several nodes
 	random  *rand.Rand
@@ -30,12 +30,12 @@ type Generator struct {
 	dirty  []*conn // connections with data in out since the last flush
 	serves *slotMap
 
-	learned         atomic.Pointer[slotMap] // a newer slot map, to be adopted by the loop
-	learning        atomic.Bool
-	learnAt         int64 // when it may be refreshed again
-	backgroundDials backgroundDials
-	received        []byte // TLS data before decryption
-	refused         error  // the last error of a background connect
+	learned  atomic.Pointer[slotMap] // a newer slot map, to be adopted by the loop
+	learning atomic.Bool
+	learnAt  int64 // when it may be refreshed again
+	dials    dials
+	received []byte // TLS data before decryption
+	refused  error  // the last error of an attempt to connect
 
 	run
 }
@@ -56,7 +56,7 @@ type run struct {
 	intervals []*Sample
 }
 
-// Open gets the slot map and connects, as the context says (access.With).
+// Open gets the slot map and connects, as the context says (access.With, WithPortable).
 func Open(ctx context.Context, config Config) (_ *Generator, err error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func Open(ctx context.Context, config Config) (_ *Generator, err error) {
 		entries: config.Workload.draw(config.Seed),
 		random:  rand.New(rand.NewPCG(config.Seed, 1)), received: make([]byte, receivedMax),
 	}
-	if g.poller, err = newPoller(); err != nil {
+	if g.network, err = newNetwork(ctx); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -90,11 +90,11 @@ func Open(ctx context.Context, config Config) (_ *Generator, err error) {
 
 // Close closes all connections.
 func (g *Generator) Close() error {
-	g.backgroundDials.close()
+	g.dials.close()
 	for _, c := range g.conns {
 		c.reset()
 	}
-	g.poller.close()
+	g.network.close()
 	return nil
 }
 

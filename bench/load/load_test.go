@@ -23,7 +23,11 @@ func reads(f *fake) Config {
 
 func open(t *testing.T, config Config) *Generator {
 	t.Helper()
-	g, err := Open(t.Context(), config)
+	ctx := t.Context()
+	if strings.HasPrefix(t.Name(), "TestPortable/") {
+		ctx = WithPortable(ctx)
+	}
+	g, err := Open(ctx, config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,10 +2,7 @@ package load
 
 import (
 	"context"
-	"runtime"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // Limits of the loop.
@@ -19,10 +16,7 @@ const (
 
 // loop runs until the time is over and the last replies have arrived.
 func (g *Generator) loop(ctx context.Context, d time.Duration, s *Sample) {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	reduceTimerSlack()
-	cpu := threadCPU()
+	defer g.network.account()(s)
 	g.begin(d, s)
 	for g.running || g.inFlight > 0 {
 		now := g.turn()
@@ -35,7 +29,6 @@ func (g *Generator) loop(ctx context.Context, d time.Duration, s *Sample) {
 		}
 	}
 	g.end()
-	s.OwnCPU += threadCPU() - cpu
 }
 
 func (g *Generator) begin(d time.Duration, s *Sample) {
@@ -92,8 +85,8 @@ func (g *Generator) turn() int64 {
 	if g.schedule != nil && g.running {
 		limit = g.issueDue()
 	}
-	for _, event := range g.poller.wait(limit) {
-		g.serve(g.conns[event.Fd], event.Events)
+	for _, e := range g.network.wait(limit) {
+		g.serve(g.conns[e.tag], e)
 	}
 	g.adoptConnections()
 	g.flush()
@@ -156,12 +149,12 @@ func (g *Generator) takeTurn(c *conn, now int64) {
 	g.scratch = g.render.append(g.scratch[:0], requests)
 	rest := g.scratch
 	if len(c.out) == 0 {
-		n, errno := c.send(rest)
-		if errno != 0 && !isTemporary(errno) {
+		n, alive := c.send(rest)
+		if !alive {
 			g.connectionLost(c, now)
 			return
 		}
-		rest = rest[max(n, 0):]
+		rest = rest[n:]
 	}
 	if len(rest) > 0 || c.secured.hasUnsent() {
 		c.out = append(c.out, rest...)
@@ -172,7 +165,7 @@ func (g *Generator) takeTurn(c *conn, now int64) {
 // flush sends what was enqueued, and records how late that is.
 func (g *Generator) flush() {
 	for _, c := range g.dirty {
-		alive := c.flush(g.poller)
+		alive := c.flush()
 		now := int64(0)
 		for _, due := range c.unsent {
 			if now == 0 {
@@ -189,20 +182,14 @@ func (g *Generator) flush() {
 }
 
 // serve handles an event of a connection.
-func (g *Generator) serve(c *conn, events uint32) {
-	const broken = unix.EPOLLERR | unix.EPOLLHUP
-	switch {
-	case c.state == down:
+func (g *Generator) serve(c *conn, e event) {
+	if c.state != up {
 		return // closed since the event was reported
-	case c.state == connecting:
-		if events&(unix.EPOLLOUT|broken) != 0 {
-			g.connected(c)
-		}
-		return
-	case events&unix.EPOLLOUT != 0:
+	}
+	if e.writable {
 		g.dirty = append(g.dirty, c)
 	}
-	if events&(unix.EPOLLIN|broken) == 0 {
+	if !e.readable {
 		return
 	}
 	alive := c.receive()
@@ -228,48 +215,4 @@ func (g *Generator) tick(now int64) {
 			g.connect(c)
 		}
 	}
-}
-
-// connect starts connecting.
-func (g *Generator) connect(c *conn) {
-	now := g.now()
-	c.retryAt = now + int64(retryInterval)
-	if g.way.TLS != nil || g.way.Password != "" {
-		g.dialInBackground(c)
-		return
-	}
-	fd, err := dial(c.node.addr)
-	if err == nil {
-		c.fd, c.state, c.writable = fd, connecting, true
-		err = g.poller.watch(fd, c.tag, false, true)
-	}
-	if err != nil {
-		g.disconnect(c)
-		g.refreshSlots(now)
-	}
-}
-
-// connected handles the result of a connect.
-func (g *Generator) connected(c *conn) {
-	if dialResult(c.fd) != nil {
-		g.disconnect(c)
-		g.refreshSlots(g.now())
-		return
-	}
-	g.connectedNow(c)
-}
-
-// connectedNow starts using a connection.
-func (g *Generator) connectedNow(c *conn) {
-	c.state = up
-	g.dirty = append(g.dirty, c)
-	g.takeTurn(c, g.now())
-}
-
-// disconnect closes a socket that did not connect. Requests continue to wait for the connection.
-func (g *Generator) disconnect(c *conn) {
-	if c.fd >= 0 {
-		unix.Close(c.fd)
-	}
-	c.fd, c.state, c.writable, c.secured = -1, down, false, nil
 }
