@@ -49,11 +49,11 @@ const loadBytes = 256 << 10
 // startLoading starts reading a snapshot. If its checksum is wrong, it returns an error at once.
 func (n *Node) startLoading(file []byte) error {
 	l := &loading{n: n, since: n.now.Mono}
-	var err error
-	if l.reader, err = rdb.NewReader(file, l, n.options.Bool("rdbchecksum")); err != nil {
+	r, err := rdb.NewReader(file, l, n.options.Bool("rdbchecksum"))
+	if err != nil {
 		return err
 	}
-	n.loading = l
+	n.loading, l.reader = l, n.paged(r, file)
 	n.engine.BeginLoading(len(file))
 	n.log(Notice, "Loading RDB of %d bytes", len(file))
 	return nil

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 
@@ -45,6 +46,8 @@ type Config struct {
 
 	// Memory allocates memory for values; nil: the heap. Close frees it.
 	Memory keyspace.Memory
+	// Pager keeps large files out of memory; nil: they are in memory as a whole.
+	Pager Pager
 	// Seed determines all randomness: ids, jitter, samples.
 	Seed uint64
 	// Now is the start time.
@@ -59,7 +62,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("starting the node: %w", err)
 	}
 	n := &Node{
-		now: cfg.Now, options: cfg.Options,
+		now: cfg.Now, options: cfg.Options, pager: cmp.Or[Pager](cfg.Pager, inMemory{}),
 		rand:    rand.New(rand.NewPCG(cfg.Seed, 1)),
 		clients: make(map[*command.Session]*Conn), links: make(map[cluster.LinkID]*Conn),
 	}
@@ -76,7 +79,7 @@ func New(cfg Config) (*Node, error) {
 		Config: cfg.Options, Host: host{n},
 		Rand: rand.New(rand.NewPCG(cfg.Seed, 2)), Defects: defects, Process: cfg.Process,
 		RewriteConfig: cfg.RewriteConfig, Stopwatch: cfg.Stopwatch,
-		UsersFile: cfg.UsersFile, Secret: cfg.Secret, ReadDump: cfg.ReadDump,
+		UsersFile: cfg.UsersFile, Secret: cfg.Secret, ReadDump: cfg.ReadDump, NewSpool: n.pager.NewSpool,
 	}
 	n.engine.Start()
 	n.executor = engine.ExecutorOf(n.engine)

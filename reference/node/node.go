@@ -21,6 +21,7 @@ type Node struct {
 	rand     *rand.Rand
 	source   *replication.Source
 	engine   *command.Engine
+	pager    Pager
 	executor engine.Executor  // of the engine
 	machine  *cluster.Machine // nil if cluster-enabled is no
 

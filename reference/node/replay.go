@@ -122,11 +122,13 @@ func (r *replay) Read(bytes int) (complete bool, err error) {
 		}
 	}
 	for end := r.Offset() + bytes; r.file < len(r.files) && r.Offset() < end && r.script == nil; {
+		data, before, from := r.folder.Data[r.file], r.before, r.Offset()
 		if r.base != nil {
 			err = r.readBase(end - r.Offset())
 		} else {
 			err = r.readCommands(end)
 		}
+		r.l.n.pager.PageOut(data[from-before : min(r.Offset()-before, len(data))])
 		if err != nil {
 			return false, r.named(err)
 		}

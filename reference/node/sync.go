@@ -22,6 +22,9 @@ func (u *upstream) FullSync(id replication.ID, offset int64) {
 	u.n.log(Notice, "Full resync from master: %s:%d", id, offset)
 }
 
+// Spool returns where the snapshot is kept until it is loaded.
+func (u *upstream) Spool() replication.Spool { return u.spool }
+
 // SnapshotBegins logs the line that scripts wait for, and rejects clients if Redis would.
 func (u *upstream) SnapshotBegins() {
 	u.arriving = arrival{since: u.n.now.Mono}
@@ -63,6 +66,7 @@ func (u *upstream) Snapshot(file []byte) error {
 // load replaces all keys by those of a snapshot. Our own replicas have to synchronize again.
 func (u *upstream) load(file []byte) error {
 	n := u.n
+	defer u.spool.Reset()
 	if !n.engine.Defects.Has(defect.SnapshotNotAppended) {
 		defer n.engine.RestartFile()
 	}
@@ -79,7 +83,11 @@ func (u *upstream) load(file []byte) error {
 	u.empty = true
 	n.engine.SetStreamDatabase(0)
 	l := &loader{n: n}
-	if err := rdb.Read(file, l); err != nil {
+	r, err := rdb.NewReader(file, l, true)
+	if err == nil {
+		err = readAll(n.paged(r, file))
+	}
+	if err != nil {
 		n.engine.Flush()
 		return err
 	}

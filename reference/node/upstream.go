@@ -43,7 +43,8 @@ type upstream struct {
 	rejects bool      // clients get LOADING while the snapshot arrives
 	slow    *slowLoad // nil: no delayed snapshot
 
-	arriving arrival // the snapshot that is being received
+	arriving arrival           // the snapshot that is being received
+	spool    replication.Spool // its data
 
 	closeReason string       // why we closed the last link; empty once there is a new one
 	pause       clock.Millis // until the next attempt after a failed command; 0: none has failed
@@ -61,7 +62,7 @@ const (
 )
 
 func (u *upstream) start(n *Node, port, tlsPort uint16) {
-	u.n, u.port, u.tlsPort = n, port, tlsPort
+	u.n, u.port, u.tlsPort, u.spool = n, port, tlsPort, n.pager.NewSpool()
 	u.stream.start(n)
 }
 
@@ -270,6 +271,7 @@ func (u *upstream) drop() {
 	u.conn, u.sink = nil, nil
 	u.acceptClients()
 	u.forgetSlow()
+	u.spool.Reset()
 	u.held = nil
 	if u.n.engine.Defects.Has(defect.HalfCommandsSkipped) {
 		u.n.source.Append(u.stream.in.bytes())

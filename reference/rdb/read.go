@@ -277,7 +277,7 @@ func (r *Reader) key(typ byte) error {
 	var unsupported *UnsupportedError
 	switch {
 	case errors.As(err, &unsupported):
-		return &UnsupportedError{Type: typ, Key: key, Offset: offset}
+		return &UnsupportedError{Type: typ, Key: bytes.Clone(key), Offset: offset}
 	case err == errEmpty:
 		if v, ok := r.visitor.(EmptyVisitor); ok {
 			v.Empty(key)

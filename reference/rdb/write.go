@@ -40,6 +40,13 @@ func (w *Writer) Take() []byte {
 	return taken
 }
 
+// Lend is Take for a caller that is done with the data before it writes again.
+func (w *Writer) Lend() []byte {
+	lent := w.buf
+	w.sum, w.buf = CRC64(w.sum, lent), lent[:0]
+	return lent
+}
+
 // Aux writes an auxiliary field about the file, such as redis-ver. Readers skip unknown names.
 func (w *Writer) Aux(key, value string) {
 	w.buf = append(w.buf, opAux)

@@ -55,6 +55,12 @@ type SnapshotHandler interface {
 	SnapshotBegins()
 }
 
+// SpoolHandler is a Handler that says where a snapshot is kept while it arrives. With others it is kept in memory.
+type SpoolHandler interface {
+	// Spool returns an empty Spool. The handler resets it when it has loaded the snapshot, or dropped the Sink.
+	Spool() Spool
+}
+
 // Handler receives the data from the primary, in order.
 type Handler interface {
 	// FullSync announces a snapshot with this replication id and offset.
@@ -140,7 +146,13 @@ func (s *Sink) State() State {
 }
 
 // Received returns the part of the snapshot that has arrived, possibly with its end mark.
-func (s *Sink) Received() []byte { return s.snapshot.data }
+func (s *Sink) Received() []byte {
+	if s.step != stepSnapshot {
+		return nil
+	}
+	data, _ := s.snapshot.spool.Bytes() // Receive reports the error at the end
+	return data
+}
 
 // SetTimeout changes repl-timeout.
 func (s *Sink) SetTimeout(millis clock.Millis) { s.cfg.TimeoutMillis = millis }
@@ -156,12 +168,15 @@ func (s *Sink) Receive(now clock.Millis, data []byte, h Handler) error {
 		case stepStream:
 			return h.Stream(data)
 		case stepSnapshot:
-			rest, rdb := s.snapshot.receive(data)
-			data = rest
-			if rdb == nil {
+			var complete bool
+			if data, complete = s.snapshot.receive(data); !complete {
 				continue
 			}
-			if err := h.Snapshot(rdb); err != nil {
+			rdb, err := s.snapshot.file()
+			if err == nil {
+				err = h.Snapshot(rdb)
+			}
+			if err != nil {
 				return fmt.Errorf("loading the snapshot: %w", err)
 			}
 			s.snapshot = snapshot{}
@@ -242,7 +257,10 @@ func (s *Sink) reply(now clock.Millis, line []byte, h Handler) error {
 		if err := s.snapshot.begin(line); err != nil {
 			return err
 		}
-		s.step = stepSnapshot
+		s.step, s.snapshot.spool = stepSnapshot, new(MemorySpool)
+		if h, has := h.(SpoolHandler); has {
+			s.snapshot.spool = h.Spool()
+		}
 		if h, asks := h.(SnapshotHandler); asks {
 			h.SnapshotBegins()
 		}

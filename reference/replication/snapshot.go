@@ -10,12 +10,13 @@ import (
 // markBytes is the length of the end mark of a snapshot of unknown length.
 const markBytes = 40
 
-// snapshot receives an RDB file in either format of docs/protocol/replication.md. It allocates memory only for received
-// data, not for an announced length.
+// snapshot receives an RDB file in either format of docs/protocol/replication.md. It takes room only for received data,
+// not for an announced length.
 type snapshot struct {
-	want int64  // length, if announced
-	mark []byte // end mark; nil if the length was announced
-	data []byte
+	want  int64  // length, if announced
+	mark  []byte // end mark; nil if the length was announced
+	last  []byte // the last bytes so far, in which the mark may have begun
+	spool Spool
 }
 
 // begin parses the line before the file: $<bytes> or $EOF:<mark>.
@@ -33,22 +34,33 @@ func (s *snapshot) begin(line []byte) error {
 	return fmt.Errorf("the primary announced the snapshot with %q: neither a length nor an end mark", line)
 }
 
-// receive processes the start of data. rdb is the file when it is complete, and rest the data after it.
-func (s *snapshot) receive(data []byte) (rest, rdb []byte) {
+// receive processes the start of data. rest is the data after the file, if that is complete.
+func (s *snapshot) receive(data []byte) (rest []byte, complete bool) {
+	n, complete := s.ends(data)
+	s.spool.Append(data[:n])
+	return data[n:], complete
+}
+
+// ends returns how much of data belongs to the file or its mark, and whether that is the end.
+func (s *snapshot) ends(data []byte) (n int, complete bool) {
 	if s.mark == nil {
-		n := min(int64(len(data)), s.want-int64(len(s.data)))
-		s.data = append(s.data, data[:n]...)
-		if int64(len(s.data)) < s.want {
-			return nil, nil
-		}
-		return data[n:], s.data
+		missing := s.want - int64(s.spool.Len())
+		return int(min(int64(len(data)), missing)), missing <= int64(len(data))
 	}
-	from := max(0, len(s.data)-(markBytes-1)) // the mark may have started in earlier data
-	s.data = append(s.data, data...)
-	i := bytes.Index(s.data[from:], s.mark)
-	if i < 0 {
-		return nil, nil
+	earlier := len(s.last)
+	s.last = append(s.last, data...)
+	if i := bytes.Index(s.last, s.mark); i >= 0 {
+		return i + markBytes - earlier, true
 	}
-	end := from + i
-	return s.data[end+markBytes:], s.data[:end:end]
+	s.last = append(s.last[:0], s.last[max(0, len(s.last)-markBytes):]...)
+	return len(data), false
+}
+
+// file returns the complete file.
+func (s *snapshot) file() ([]byte, error) {
+	data, err := s.spool.Bytes()
+	if err != nil {
+		return nil, err
+	}
+	return data[:len(data)-len(s.mark)], nil
 }

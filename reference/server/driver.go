@@ -17,6 +17,7 @@ type driver struct {
 	saveNodes func(content []byte, sync bool) error // writes nodes.conf
 	dumper    *dumper
 	appender  *appender
+	pager     *pager
 	log       *logger
 	oom       *oomScore
 	start     time.Time
@@ -132,9 +133,12 @@ func (d *driver) turn(s streams) time.Duration {
 		d.stopping = stopping
 		d.stayed.Store(!stopping)
 	}
-	if !d.isReady && !d.node.Loading() {
-		d.isReady = true
-		close(d.ready)
+	if !d.node.Loading() {
+		d.pager.loaded()
+		if !d.isReady {
+			d.isReady = true
+			close(d.ready)
+		}
 	}
 	for _, line := range effects.Log {
 		d.log.print(line.Level, line.Text)

@@ -52,6 +52,7 @@ type Server struct {
 	start     time.Time // time 0 of the monotonic clock
 	loop      loop
 	driver    *driver
+	pager     *pager
 	nodesFile *nodesFile             // nil without cluster mode
 	addr      atomic.Pointer[string] // address for clients
 	bus       int                    // port of the cluster bus, which does not change
@@ -78,7 +79,7 @@ type loop interface {
 // Start opens the ports, reads nodes.conf and starts to serve. When it returns, clients can connect.
 func Start(o Options) (*Server, error) {
 	s := &Server{start: time.Now(), config: o.Config, log: newLogger(o.Log, o.Config), killed: make(chan struct{}),
-		done: make(chan struct{})}
+		done: make(chan struct{}), pager: &pager{options: o.Config}}
 	if err := enterDir(s.config); err != nil {
 		return nil, err
 	}
@@ -103,6 +104,7 @@ func Start(o Options) (*Server, error) {
 	}
 	if err != nil {
 		closeAll(listeners)
+		s.pager.close()
 		return nil, err
 	}
 	s.log.replica.Store(n.IsReplica())
@@ -110,7 +112,7 @@ func Start(o Options) (*Server, error) {
 	s.driver = &driver{
 		ready: make(chan struct{}), node: n, config: s.config, saveNodes: s.nodesFile.save, log: s.log,
 		oom: newOOMScore(s.config, s.log), start: s.start, clock: time.Now, links: o.Links, killing: s.killed,
-		alone: o.alone && runtime.GOMAXPROCS(0) > 1,
+		alone: o.alone && runtime.GOMAXPROCS(0) > 1, pager: s.pager,
 	}
 	s.driver.security.Store(security)
 	if s.driver.links == nil {
@@ -129,6 +131,7 @@ func Start(o Options) (*Server, error) {
 	} else if s.loop, err = newLoop(s.driver, clientListeners, busListeners); err != nil {
 		closeAll(listeners)
 		s.driver.dumper.close()
+		s.pager.close()
 		s.nodesFile.close()
 		return nil, err
 	}
@@ -253,6 +256,7 @@ func (s *Server) open() (*node.Node, error) {
 		UsersFile:     usersFile(inDir(s.config, s.config.String("aclfile"))),
 		Secret:        func(secret []byte) { rand.Read(secret) }, // never fails (crypto/rand)
 		Memory:        pages,
+		Pager:         s.pager,
 		Stopwatch:     stopwatch(),
 		Now:           clock.Instant{Wall: clock.Millis(s.start.UnixMilli())},
 	}
@@ -270,7 +274,7 @@ func (s *Server) open() (*node.Node, error) {
 		s.nodesFile = file
 	}
 	removeLeftovers(s.config)
-	n, err := startNode(systemDisk{}, s.config, s.log, cfg)
+	n, err := startNode(s.pager, s.config, s.log, cfg)
 	if err != nil {
 		if errors.As(err, new(*nodesconf.SyntaxError)) && s.nodesFile.defects.Has(defect.DamagedFileCrashes) {
 			s.log.print(node.Warning, defect.DamagedFileCrashes.Crash())
@@ -307,6 +311,7 @@ func (s *Server) serve() {
 	s.driver.dumper.close()
 	s.driver.appender.close()
 	s.protect(s.driver.node.Close)
+	s.pager.close()
 	s.nodesFile.close()
 	if path := s.config.String("unixsocket"); path != "" && s.driver.exit != nil {
 		os.Remove(inDir(s.config, path))

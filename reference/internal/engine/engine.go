@@ -43,6 +43,8 @@ type Engine struct {
 	ReloadFileInParts func(done func(error))
 	// ReadDump reads the RDB file; nil without persistence.
 	ReadDump func() ([]byte, error)
+	// NewSpool returns room for a snapshot that replicas have not got yet; nil: memory.
+	NewSpool func() replication.Spool
 	// FollowPrimary makes the node a replica of host:port or, if host is empty, a primary. It is required in standalone
 	// mode.
 	FollowPrimary func(host string, port uint16)

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
@@ -12,21 +13,35 @@ import (
 )
 
 // Full synchronization: a snapshot of all keys, then the stream from that moment on. The snapshot is written in chunks
-// as fast as the replicas read (keyspace.Snapshot), so it never has to be in memory as a whole, unless its length has
-// to be sent first. Replicas that ask within repl-diskless-sync-delay share a snapshot. The stream is held back until a
+// as fast as the replicas read (keyspace.Snapshot), so it never has to be in memory as a whole. What cannot be sent yet
+// waits in a spool: keys that were written early because their slot changed, or the whole file if its length has to be
+// sent first. Replicas that ask within repl-diskless-sync-delay share a snapshot. The stream is held back until a
 // replica has loaded the snapshot.
 
 // fullSync is a snapshot that is being sent to replicas.
 type fullSync struct {
 	replicas []*Session
 	snapshot *snapshot
-	writer   *rdb.Writer
+	writer   *spoolingWriter
+	spool    replication.Spool
 	mark     string // end-of-file mark, as the length is not known in advance; empty: the length is sent
-	file     []byte // the file so far, if its length is sent
 	written  bool   // the snapshot is complete
 	total    int    // number of keys
 
 	pace pace
+}
+
+// spoolingWriter moves keys that are written early to a spool. Under writes to all slots, that is all keys at once.
+type spoolingWriter struct {
+	*rdb.Writer
+	spool  replication.Spool
+	inStep bool // the keys are being written in their turn, and will be sent at once
+}
+
+func (w *spoolingWriter) Key(key []byte, v keyspace.Value) {
+	if w.Writer.Key(key, v); !w.inStep && w.Len() >= dumpChunkBytes {
+		w.spool.Append(w.Lend())
+	}
 }
 
 // askFullSync makes the session the link of a replica that waits for a snapshot. A client that only needs a part of the
@@ -120,9 +135,9 @@ func (e *Engine) startFullSync(first *Session) {
 	e.finishDropping()
 	e.saver.beside++
 	marked, reads := e.marksEnd(first.Replica), first.Replica.Reads
-	w := rdb.NewWriter(rdb.WriterOptions{Reader: reads})
-	e.describeKeys(w)
-	f := &fullSync{writer: w, snapshot: e.newSnapshot(w), total: e.Keys()}
+	w := &spoolingWriter{Writer: rdb.NewWriter(rdb.WriterOptions{Reader: reads}), spool: e.newSpool()}
+	e.describeKeys(w.Writer)
+	f := &fullSync{writer: w, spool: w.spool, snapshot: e.newSnapshot(w), total: e.Keys()}
 	if marked {
 		f.mark = replication.NewID(e.Rand).String()
 	}
@@ -147,10 +162,18 @@ func (e *Engine) startFullSync(first *Session) {
 	e.Host.Notice(fmt.Sprintf("Background RDB transfer started by pid %d", e.Process.ID))
 }
 
-// forget removes a replica, and aborts its snapshot if no other replica needs it.
+func (e *Engine) newSpool() replication.Spool {
+	if e.NewSpool == nil {
+		return new(replication.MemorySpool)
+	}
+	return e.NewSpool()
+}
+
+// forget removes a replica, and ends its snapshot if no other replica needs it.
 func (f *fullSync) forget(s *Session) {
 	if remove(&f.replicas, s); len(f.replicas) == 0 {
 		f.snapshot.Stop()
+		f.spool.Reset()
 	}
 }
 
@@ -191,7 +214,7 @@ func (e *Engine) describeKeys(w *rdb.Writer) {
 
 // WantsSnapshot reports whether a part of the snapshot is still to be written.
 func (l *ReplicaLink) WantsSnapshot() bool {
-	return l.full != nil && (!l.full.written || l.taken < len(l.full.file))
+	return l.full != nil && (!l.full.written || l.taken < l.full.spool.Len())
 }
 
 // Sharing returns the replicas that get the same data by SendSnapshot; nil: only this one.
@@ -220,18 +243,12 @@ func (e *Engine) SendSnapshot(s *Session) int {
 	if f.pace.isEarly(e, f.total-f.snapshot.Left()) {
 		return 0
 	}
-	var chunk []byte
-	if f.snapshot.Continue(func() bool {
-		return f.writer.Len() >= dumpChunkBytes || f.pace.endsStep(f.total-f.snapshot.Left())
-	}) {
-		chunk, f.written = append(f.writer.Finish(), f.mark...), true
-		f.writer = nil
-	} else {
-		chunk = f.writer.Take()
+	if f.mark != "" && f.spool.Len() > 0 {
+		return e.sendEarlyKeys(f)
 	}
-	f.pace.keys = f.total - f.snapshot.Left()
+	chunk := f.step()
 	if f.mark == "" {
-		f.file = append(f.file, chunk...)
+		f.spool.Append(chunk)
 		return 0
 	}
 	if f.written {
@@ -245,16 +262,59 @@ func (e *Engine) SendSnapshot(s *Session) int {
 	return len(chunk)
 }
 
+// step writes the next chunk, which is valid until keys are written again.
+func (f *fullSync) step() []byte {
+	f.writer.inStep = true
+	f.written = f.snapshot.Continue(func() bool {
+		return f.writer.Len() >= dumpChunkBytes || f.pace.endsStep(f.total-f.snapshot.Left())
+	})
+	f.writer.inStep = false
+	f.pace.keys = f.total - f.snapshot.Left()
+	if !f.written {
+		return f.writer.Lend()
+	}
+	last := append(f.writer.Finish(), f.mark...)
+	f.writer = nil
+	return last
+}
+
+// sendEarlyKeys writes the next part of the spool for all replicas, and empties it at its end.
+func (e *Engine) sendEarlyKeys(f *fullSync) (size int) {
+	for _, s := range f.replicas {
+		size = e.sendSpooled(s)
+	}
+	if f.replicas[0].Replica.taken == f.spool.Len() {
+		f.spool.Reset()
+		for _, s := range f.replicas {
+			s.Replica.taken = 0
+		}
+	}
+	return size
+}
+
+// sendSpooled writes the next part of the spool for a replica, and returns its size. A replica that cannot get it is
+// disconnected.
+func (e *Engine) sendSpooled(s *Session) int {
+	link, before := s.Replica, len(s.Reply.Buf)
+	size := min(link.full.spool.Len()-link.taken, dumpChunkBytes)
+	part := slices.Grow(s.Reply.Buf, size)[:before+size]
+	if _, err := link.full.spool.ReadAt(part[before:], int64(link.taken)); err != nil {
+		e.Host.Warn(fmt.Sprintf("Sending the snapshot to a replica: %v", err))
+		e.disconnect(s)
+		return 0
+	}
+	s.Reply.Buf = part
+	link.taken += size
+	return size
+}
+
 // sendFile writes the next part of a complete file, which begins with its length. The stream follows at once.
 func (e *Engine) sendFile(s *Session) int {
 	link, before := s.Replica, len(s.Reply.Buf)
 	if link.taken == 0 {
-		s.Reply.Buf = fmt.Appendf(s.Reply.Buf, "$%d\r\n", len(link.full.file))
+		s.Reply.Buf = fmt.Appendf(s.Reply.Buf, "$%d\r\n", link.full.spool.Len())
 	}
-	part := link.full.file[link.taken:]
-	part = part[:min(len(part), dumpChunkBytes)]
-	s.Reply.Buf = append(s.Reply.Buf, part...)
-	link.taken += len(part)
+	e.sendSpooled(s)
 	size := len(s.Reply.Buf) - before
 	if !link.WantsSnapshot() {
 		e.endFullSync(s)
@@ -265,6 +325,7 @@ func (e *Engine) sendFile(s *Session) int {
 // endFullSync sends the stream that was held back.
 func (e *Engine) endFullSync(s *Session) {
 	link := s.Replica
+	link.full.forget(s)
 	link.full, link.taken, link.Online = nil, 0, true
 	if link.lostAt != 0 {
 		for link.next < link.lostAt {
