@@ -14,7 +14,7 @@
 //	topics.go               lists the topics, and registers their steps with godog
 //	topics_needs.go         reads what the steps of a scenario declare
 //	ledger.go               decides the verdicts; progress.go reports them
-//	queue.go                which scenario starts next; pace.go decides how many run at once
+//	queue.go                which scenario starts next; pace.go and lateness.go decide how many run at once
 //	host.go                 this machine's kernel and processor, for the report
 //	aliases.go              names that are defined in other packages
 //

@@ -58,22 +58,6 @@ func (o *Options) concurrency(kind string) concurrency {
 	return concurrency{share(perCore.least), share(perCore.most)}
 }
 
-// How often lateness is measured, and which part of a node timeout is still harmless. Timers that are later than that
-// mean that more scenarios would disturb those that run.
-const (
-	latenessInterval = 50 * time.Millisecond
-	harmlessLateness = 100 // in a node timeout
-)
-
-// lateness measures how late a timer of this process fires, because the processors are busy or other goroutines are
-// ready to run.
-func lateness() time.Duration {
-	began := time.Now()
-	time.Sleep(latenessInterval)
-	runtime.Gosched()
-	return time.Since(began) - latenessInterval
-}
-
 // formingTimeouts is how many node timeouts a cluster may take to form, and formingFloor the least time it gets.
 // Whatever the node timeout, Redis delays a primary's first service by two seconds and may take seconds to start the
 // first snapshot.

@@ -65,7 +65,7 @@ func (q *queue) done() {
 
 // adapt allows one more scenario each time that timers fire in time. While they are late, no scenario follows on one
 // that has ended.
-func (q *queue) adapt(ctx context.Context, nodeTimeout time.Duration) {
+func (q *queue) adapt(ctx context.Context, nodeTimeout time.Duration, lateness func() time.Duration) {
 	for late := time.Duration(0); ctx.Err() == nil; {
 		late = max(lateness(), late*7/8) // decays slowly, so that one good measurement is not enough
 		q.change(late > nodeTimeout/harmlessLateness)

@@ -50,7 +50,7 @@ func TestQueue(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	go q.adapt(ctx, time.Hour) // with this node timeout, no timer is too late
+	go q.adapt(ctx, time.Hour, lateness) // with this node timeout, no timer is too late
 	q.wait(ctx, b)
 	if time.Sleep(3 * latenessInterval); hasTurn(q, c) {
 		t.Error("three run where two may")
@@ -66,7 +66,7 @@ func TestQueueOnBusyMachine(t *testing.T) {
 	q := newQueue(catalogue.Catalogue{a, b}, concurrency{1, 2})
 	ctx, cancel := context.WithTimeout(t.Context(), 5*latenessInterval)
 	defer cancel()
-	q.adapt(ctx, 0) // with this node timeout, every timer is too late
+	q.adapt(ctx, 0, lateness) // with this node timeout, every timer is too late
 	if hasTurn(q, b) {
 		t.Error("it has begun")
 	}

@@ -61,6 +61,9 @@ func runRepeatedly(
 	var stalls stalls
 	if !o.Once {
 		stalls.limit, stalls.lateness = c.nodeTimeout/harmfulLateness, o.lateness
+		if o.lateness == nil {
+			stalls.lateness = latenessOf(c.target)
+		}
 		stalls.forming = o.timeToForm(c.nodeTimeout)
 		go stalls.watch(watching)
 	}

@@ -51,9 +51,6 @@ func (o *Options) newReport(p plan) *reports.Report {
 func (o *Options) runAll(
 	ctx context.Context, candidates []*candidate, chosen catalogue.Catalogue,
 ) (all []reports.Result) {
-	if o.lateness == nil {
-		o.lateness = lateness
-	}
 	progress := newProgress(o, candidates, chosen)
 	results := make([][]reports.Result, len(candidates))
 	var running sync.WaitGroup

@@ -51,3 +51,19 @@ func TestSlowMachineCountsAsStall(t *testing.T) {
 		}
 	}
 }
+
+// Ninety threads for each processor starve the nodes in containers, which counts as a stall; a few do no harm.
+func TestQueueing(t *testing.T) {
+	const processors = "cpu  9 9\ncpu0 4 4\ncpu1 5 5\nctxt 1\n"
+	for stat, stalled := range map[string]bool{
+		processors + "procs_running 180\n": true, processors + "procs_running 14\n": false, "": false,
+	} {
+		s := stalls{limit: DefaultNodeTimeout / harmfulLateness, lateness: func() time.Duration { return queueing(stat) }}
+		for range slowMeasurements {
+			s.measure()
+		}
+		if s.since(time.Time{}) != stalled || (queueing(stat) > DefaultNodeTimeout/harmlessLateness) != stalled {
+			t.Errorf("%q: threads wait for %v, and the machine has stalled: %v", stat, queueing(stat), !stalled)
+		}
+	}
+}

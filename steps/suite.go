@@ -67,7 +67,7 @@ func runOnTarget(ctx context.Context, c *candidate, chosen catalogue.Catalogue, 
 	ctx, cancel := context.WithCancel(target.Reaching(ctx, c.target))
 	defer cancel()
 	if atOnce.most > atOnce.least {
-		go s.queue.adapt(ctx, c.nodeTimeout)
+		go s.queue.adapt(ctx, c.nodeTimeout, latenessOf(c.target))
 	}
 	s.pool = cluster.NewPool(cluster.PoolOptions{
 		Target: c.target, NodeTimeout: c.nodeTimeout, FormLimit: o.timeToForm(c.nodeTimeout), AtOnce: atOnce.least,
