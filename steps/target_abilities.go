@@ -34,6 +34,7 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"config":            configMissing,
 		"config-file":       configFileMissing,
 		"debug":             debugMissing,
+		"no-modules":        modulesLoaded,
 		"redis-cli":         tool.RedisCLIMissing,
 		"exporter":          tool.ExporterMissing,
 		"controller":        controller.ControllerMissing,
@@ -175,6 +176,20 @@ func debugMissing(ctx context.Context, n target.Node) string {
 	}
 	if target.ForbidsDebug(ctx, n) {
 		return "the node was started without " + target.DebugOption + " yes"
+	}
+	return ""
+}
+
+// modulesLoaded checks that the server has loaded no module from a file. Those that are built in do not count.
+func modulesLoaded(ctx context.Context, n target.Node) string {
+	if !hasCommand(ctx, n, "module") {
+		return ""
+	}
+	modules, _ := target.Ask(ctx, n.Addr(), "MODULE", "LIST")
+	for _, module := range modules.Items {
+		if path, _ := module.Get("path"); strings.HasSuffix(path.Text, ".so") {
+			return "the server has loaded the module " + path.Text
+		}
 	}
 	return ""
 }

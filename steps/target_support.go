@@ -52,7 +52,7 @@ func (c *candidate) whyImpossible(need string) string {
 	atStart := slices.ContainsFunc(startupChecks(), func(t startupCheck) bool {
 		return slices.Contains(t.abilities, need)
 	})
-	if need == "config-file" || abilitySince[need] != "" || atStart && c.exists {
+	if need == "config-file" || need == "no-modules" || abilitySince[need] != "" || atStart && c.exists {
 		return c.missing[need]
 	}
 	return ""

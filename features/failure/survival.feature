@@ -590,7 +590,8 @@ Feature: What outlives a restart, a snapshot and a new role
       When "key-load-delay" is set to "0" on node B
       Then within 10 node timeouts the key count of node B is 20
 
-    @id:failure/survival/23 @must @since:7.0 @needs:config @cmd:psync @cmd:client-kill
+    # Redis does not do this if a module has not declared that it can cope.
+    @id:failure/survival/23 @must @since:7.0 @needs:config @needs:no-modules @cmd:psync @cmd:client-kill
     Scenario: With repl-diskless-load swapdb, a replica answers with its old data while it loads the new data
       Given a cluster of 1 primary with 1 replica each
       And keys "{k}1", "{k}2", "{k}3" hold "old"

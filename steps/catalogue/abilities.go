@@ -27,6 +27,7 @@ var abilityMeanings = map[string]string{
 	"hexpire":          "HEXPIRE and the other commands for expiring hash fields, as in Redis 7.4 and Valkey 9",
 	"kill":             "nodes can be killed",
 	"log":              "the logs of nodes can be read",
+	"no-modules":       "no module is loaded, since one can turn features of the server off",
 	"nodes-conf":       "the server writes nodes.conf, and it can be read",
 	"nodes-conf-edit":  "nodes.conf can be replaced while its node is down",
 	"outsider":         "nodes can exchange data with a server outside the cluster",
