@@ -100,7 +100,10 @@ func (db *DB) Get(s slot.Slot, key []byte) (v Value, ok bool) {
 
 // Set inserts or replaces key, its value and its expiry. Both key and string are copied; they may be views into this
 // DB. A replaced string of about the same length is overwritten in place. An object is held as it is.
-func (db *DB) Set(s slot.Slot, key []byte, v Value) {
+func (db *DB) Set(s slot.Slot, key []byte, v Value) { db.Put(s, key, &v) }
+
+// Put is Set without a copy of v, whose Str it may change.
+func (db *DB) Put(s slot.Slot, key []byte, v *Value) {
 	if v.Kind != String && (v.Object == nil || v.Object.Type() != v.Kind) {
 		panic(fmt.Sprintf("keyspace: a value of type %v cannot be stored", v.Kind))
 	}
@@ -116,11 +119,11 @@ func (db *DB) Set(s slot.Slot, key []byte, v Value) {
 		if p, ok := old.objectPlace(); ok {
 			db.objects.remove(p)
 		}
-		db.replace(t, i, old, key, &v)
+		db.replace(t, i, old, key, v)
 		return
 	}
-	r, rec := db.records.alloc(recordClass(len(key), &v))
-	record(rec).fill(s, key, &v, db.firstUse())
+	r, rec := db.records.alloc(recordClass(len(key), v))
+	record(rec).fill(s, key, v, db.firstUse())
 	if v.ExpireAt != 0 {
 		db.track(r, rec)
 	}

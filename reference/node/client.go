@@ -94,7 +94,7 @@ func (n *Node) execute(c *Conn, buf []byte) (used int) {
 		p.Limits = n.limits.request
 		p.Limits.Authenticated = c.Session.Authenticated()
 		requests, err := n.pipeline.parse(p, buf[used:])
-		n.engine.Prepare(requests)
+		n.executor.Prepare(requests)
 		if len(requests) > 1 {
 			n.engine.BeginWork() // so that the first one does not account for the time of all
 		}

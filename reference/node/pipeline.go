@@ -10,6 +10,7 @@ const pipelineMax = 64
 
 // pipeline holds a client's requests that are parsed but have not run yet.
 type pipeline struct {
+	room     [pipelineMax]command.Request // zero beyond requests
 	requests []command.Request
 	args     [][]byte // the arguments of all requests, one after the other
 }
@@ -27,7 +28,9 @@ func (a *pipeline) parse(p *resp.Parser, buf []byte) (requests []command.Request
 		if size == 0 {
 			break
 		}
-		a.requests = append(a.requests, command.Request{Args: a.args[first:len(a.args):len(a.args)], Bytes: size})
+		a.requests = a.room[:len(a.requests)+1] // filled in place: appending would build a request and copy it
+		r := &a.requests[len(a.requests)-1]
+		r.Args, r.Bytes = a.args[first:len(a.args):len(a.args)], size
 		used += size
 	}
 	return a.requests, err

@@ -4,6 +4,7 @@ import "github.com/clusterspec/clusterspec/reference/defect"
 
 // Executor runs requests.
 type Executor interface {
+	Prepare(requests []Request)
 	ExecutePrepared(s *Session, r *Request) Status
 }
 

@@ -228,6 +228,37 @@ func (e *Engine) twinOfMigrated(job *migration.Job) {
 	e.Unblock(s)
 }
 
+// Prepare looks up the commands of a batch of requests, and prefetches the memory of their keys. So a pipeline waits
+// for the memory once, not for every request.
+func (e *Engine) Prepare(requests []Request) {
+	if e.Defects == (defect.Set{}) {
+		core{e}.Prepare(requests)
+	} else {
+		e.twinOfPrepare(requests)
+	}
+}
+
+func (e *Engine) twinOfPrepare(requests []Request) {
+	keys := 0
+	for i := range requests {
+		r := &requests[i]
+		r.more = i+1 < len(requests)
+		if len(r.Args) == 0 {
+			continue
+		}
+		r.cmd, r.container = e.names.lookup(r.Args)
+		if r.cmd == nil || r.cmd.Keys.First == 0 || r.cmd.Keys.First >= len(r.Args) {
+			continue
+		}
+		r.key = r.Args[r.cmd.Keys.First]
+		r.slot = e.SlotOf(r.key)
+		keys++
+	}
+	if keys > 1 {
+		e.prefetch(requests)
+	}
+}
+
 // Replay runs a command of the append-only file. After an error, the rest of the file cannot be applied.
 func (e *Engine) Replay(args [][]byte) error {
 	if e.Defects == (defect.Set{}) {
@@ -536,9 +567,11 @@ func (e *Engine) twinDispatch(s *Session, r *Request) Status {
 	}
 	if e.Cluster != nil && !s.Primary && (cmd.Keys.any() || cmd.Name == "exec") {
 		c.first, c.firstSlot = r.key, r.slot
-		if to := e.route(c); to.verdict != serveHere {
-			e.crashAtRedirect(c, to)
-			return e.redirect(c, to)
+		if !e.isPlainlyOurs(c) {
+			if to := e.route(c); to.verdict != serveHere {
+				e.crashAtRedirect(c, to)
+				return e.redirect(c, to)
+			}
 		}
 	}
 
@@ -815,6 +848,18 @@ func (e *Engine) twinGather(c *Call, f *facts) {
 func (e *Engine) holdIfReady(m *slotMove) { core{e}.holdIfReady(m) }
 
 func (e *Engine) isExpired(expireAt clock.Millis) bool { return core{e}.isExpired(expireAt) }
+
+func (e *Engine) isPlainlyOurs(c *Call) bool {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.isPlainlyOurs(c)
+	} else {
+		return e.twinIsPlainlyOurs(c)
+	}
+}
+
+func (e *Engine) twinIsPlainlyOurs(c *Call) bool {
+	return e.Defects == (defect.Set{}) && c.first != nil && c.Cmd.Keys.isOne() && e.Cluster.Settled() && e.Cluster.Owns(c.firstSlot)
+}
 
 func (e *Engine) leavesDatabase(r request) bool { return core{e}.leavesDatabase(r) }
 
@@ -1141,7 +1186,7 @@ func (e *Engine) twinRoute(c *Call) destination {
 	switch m := e.Cluster; {
 	case e.Defects != (defect.Set{}):
 		e.gatherDistorted(c, &f)
-	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // the fast path for almost all requests
+	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // only the owner of the slot matters
 		if m.Owns(c.firstSlot) {
 			return destination{}
 		}
@@ -1551,35 +1596,6 @@ func (c *Call) LookupWrite(key []byte) (v keyspace.Value, ok bool) {
 
 // SlotOfKey is SlotOf, cached for the first key of the request.
 func (c *Call) SlotOfKey(key []byte) slot.Slot { return coreCall{c}.SlotOfKey(key) }
-
-// Store inserts or replaces a key. The expiry is part of the value.
-func (c *Call) Store(key []byte, v keyspace.Value) {
-	if c.Defects == (defect.Set{}) {
-		coreCall{c}.Store(key, v)
-	} else {
-		c.twinOfStore(key, v)
-	}
-}
-
-func (c *Call) twinOfStore(key []byte, v keyspace.Value) {
-	replaced := keyspace.None
-	if c.notifications.events != 0 {
-		replaced = c.noteStore(key)
-	}
-	old := c.watchedText(key)
-	idle, keeps := c.idleToKeep(key)
-	c.DB.Set(c.SlotOfKey(key), key, v)
-	if keeps {
-		c.DB.SetIdle(c.SlotOfKey(key), key, idle)
-	}
-	c.noteExpiring(key, v.ExpireAt)
-	if old == nil || string(old) != string(v.Str) {
-		c.touch(key)
-	}
-	if c.notifications.events != 0 {
-		c.noteStored(key, replaced, v.Kind)
-	}
-}
 
 // StoreExpiry changes the expiry of a key; 0 removes it.
 func (c *Call) StoreExpiry(key []byte, at clock.Millis) {
@@ -2064,4 +2080,32 @@ func (c *Call) twinSlots(m *cluster.Machine) {
 	r := c.reply(&c.topology.slots, c.Reply.Proto, func(w *resp.Writer, _ *cachedReply) { c.writeSlots(w, m) })
 	c.Reply.Reserve(len(r.bytes))
 	c.Reply.Buf = append(c.Reply.Buf, r.bytes...)
+}
+
+func (c *Call) store(key []byte, v *keyspace.Value) {
+	if c.Defects == (defect.Set{}) {
+		coreCall{c}.store(key, v)
+	} else {
+		c.twinStore(key, v)
+	}
+}
+
+func (c *Call) twinStore(key []byte, v *keyspace.Value) {
+	replaced := keyspace.None
+	if c.notifications.events != 0 {
+		replaced = c.noteStore(key)
+	}
+	old := c.watchedText(key)
+	idle, keeps := c.idleToKeep(key)
+	c.DB.Put(c.SlotOfKey(key), key, v)
+	if keeps {
+		c.DB.SetIdle(c.SlotOfKey(key), key, idle)
+	}
+	c.noteExpiring(key, v.ExpireAt)
+	if old == nil || string(old) != string(v.Str) {
+		c.touch(key)
+	}
+	if c.notifications.events != 0 {
+		c.noteStored(key, replaced, v.Kind)
+	}
 }

@@ -202,8 +202,10 @@ func (e core) dispatch(s *Session, r *Request) Status {
 	}
 	if e.Cluster != nil && !s.Primary && (cmd.Keys.any() || cmd.Name == "exec") {
 		c.first, c.firstSlot = r.key, r.slot
-		if to := e.route(c); to.verdict != serveHere {
-			return e.redirect(c, to)
+		if !e.isPlainlyOurs(c) {
+			if to := e.route(c); to.verdict != serveHere {
+				return e.redirect(c, to)
+			}
 		}
 	}
 

@@ -16,12 +16,18 @@ type destination struct {
 	peer    *cluster.Peer
 }
 
+// isPlainlyOurs reports whether a request needs no routing, as almost all do: it has one key, in a slot of ours, and no
+// slot is open.
+func (e core) isPlainlyOurs(c *Call) bool {
+	return c.first != nil && c.Cmd.Keys.isOne() && e.Cluster.Settled() && e.Cluster.Owns(c.firstSlot)
+}
+
 // route decides which node serves a request with keys, or EXEC: it gathers the facts, and facts.decide applies the
 // table. It stores the slot of the first key in c.
 func (e core) route(c *Call) destination {
 	var f facts
 	switch m := e.Cluster; {
-	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // the fast path for almost all requests
+	case c.first != nil && c.Cmd.Keys.isOne() && m.IsClosed(c.firstSlot): // only the owner of the slot matters
 		if m.Owns(c.firstSlot) {
 			return destination{}
 		}

@@ -18,7 +18,7 @@ type Request struct {
 
 // Prepare looks up the commands of a batch of requests, and prefetches the memory of their keys. So a pipeline waits
 // for the memory once, not for every request.
-func (e *Engine) Prepare(requests []Request) {
+func (e core) Prepare(requests []Request) {
 	keys := 0
 	for i := range requests {
 		r := &requests[i]
