@@ -24,6 +24,30 @@ gates:
     of: reference
     to: redis-server
     ratio: at most 0.8
+  - name: the primary of a full sync needs no more memory than Redis's
+    figure: peak/primary
+    of: reference
+    to: redis-server
+    ratio: at most 1.25
+    aim: at most 0.8
+  - name: the replica of a full sync needs no more memory than Redis's
+    figure: peak/replica
+    of: reference
+    to: redis-server
+    ratio: at most 1.25
+    aim: at most 0.8
+  - name: loading the RDB file needs no more memory than in Redis
+    figure: peak/rdb
+    of: reference
+    to: redis-server
+    ratio: at most 1.25
+    aim: at most 0.8
+  - name: loading the append-only file needs no more memory than in Redis
+    figure: peak/aof
+    of: reference
+    to: redis-server
+    ratio: at most 1.25
+    aim: at most 0.8
 
   # Measured times, compared with redis-server.
   - name: pipelined reads are faster than Redis's

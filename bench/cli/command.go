@@ -42,7 +42,7 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 		Long: "Compare the speed of servers and write a report.\n\n" +
 			"serving    throughput in closed loops, latency in open loops at fixed rates, and latency by rate\n" +
 			"figures    slot lookup, redirections, keys moved per second, cluster queries with 6, 50 and 500 nodes,\n" +
-			"           memory of keys and connections, system calls and round trips, and requests through go-redis\n" +
+			"           memory of keys, connections and a full sync, system calls, round trips, and go-redis\n" +
 			"change     latency and outages during slot migration, a failover and a rolling restart\n" +
 			"growth     the cost of a node, a key and a connection as their number grows\n\n" +
 			"All targets are compared with the first one, in slices of 50 ms or in alternating trials.\n" +

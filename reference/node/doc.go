@@ -41,6 +41,6 @@
 // The inputs are in node.go. client.go passes requests to the command engine, and link.go frames to the cluster
 // machine, whose requests machine.go carries out. upstream.go (the link), sync.go (the snapshot) and stream.go (the
 // commands) are the replica's side of replication; the primary's side is in the engine. loading.go loads a snapshot and
-// replay.go an append-only file, migrations.go carries out MIGRATE, and role.go changes between primary and replica.
-// turn.go collects what has to be done.
+// replay.go an append-only file, both through pager.go. migrations.go carries out MIGRATE, and role.go changes between
+// primary and replica. turn.go collects what has to be done.
 package node

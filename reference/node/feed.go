@@ -10,6 +10,8 @@ import (
 const (
 	// snapshotAhead is how much of its snapshot is queued for a replica: enough to keep the connection busy.
 	snapshotAhead = 512 << 10
+	// snapshotSlack is by how much parts of a snapshot usually exceed their size.
+	snapshotSlack = 32 << 10
 	// streamAhead is how much of the stream is queued when the next part follows.
 	streamAhead = 64 << 10
 )
@@ -31,10 +33,13 @@ func (n *Node) feedReplicas() {
 // sendSnapshot queues the next part of a snapshot for all replicas that share it.
 func (n *Node) sendSnapshot(s *command.Session) {
 	sharing := s.Replica.Sharing()
-	size := n.engine.SendSnapshot(s)
 	if sharing == nil {
-		n.queued(n.clients[s], size)
+		sharing = []*command.Session{s}
 	}
+	for _, other := range sharing { // in used buffers, or the whole snapshot would become garbage
+		other.Reply.Buf = n.spares.grow(other.Reply.Buf, setAsideBytes+snapshotSlack-len(other.Reply.Buf))
+	}
+	size := n.engine.SendSnapshot(s)
 	for _, other := range sharing {
 		n.queued(n.clients[other], size)
 	}

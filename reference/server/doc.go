@@ -14,6 +14,7 @@
 //	nodesfile.go       nodes.conf: locked, replaced atomically
 //	dumpfile.go        dump.rdb: written in the background, replaced atomically
 //	appendfile.go      the append-only file: written before replies are sent, fsynced in the background
+//	pager.go           large files: mapped, and paged out as they are loaded; spool.go: snapshots on their way
 //	configfile.go      the configuration file, for CONFIG REWRITE
 //	log.go             the log, in redis-server's form
 //	process.go         the process in INFO; usage_*.go, descriptors_*.go: its resource usage and limits

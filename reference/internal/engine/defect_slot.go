@@ -61,17 +61,18 @@ func slotToLastBrace(key []byte) slot.Slot {
 // InOneSlot implements the defect that treats all keys of a transaction in the append-only file as keys of the first
 // one's slot, until undo is called.
 func (e *Engine) InOneSlot(transaction [][][]byte) (undo func()) {
+	if len(transaction) == 1 || !e.Defects.Has(defect.FileInOneSlot) {
+		return func() {} // which needs no memory
+	}
 	before := e.wrongSlot
-	if len(transaction) > 1 && e.Defects.Has(defect.FileInOneSlot) {
-		for _, args := range transaction {
-			var keys keyWalk
-			if cmd, _ := e.names.lookup(args); cmd != nil {
-				keys.enter(cmd, args)
-			}
-			if first, ok := keys.next(); ok {
-				e.wrongSlot = func([]byte) slot.Slot { return slot.Of(first) }
-				break
-			}
+	for _, args := range transaction {
+		var keys keyWalk
+		if cmd, _ := e.names.lookup(args); cmd != nil {
+			keys.enter(cmd, args)
+		}
+		if first, ok := keys.next(); ok {
+			e.wrongSlot = func([]byte) slot.Slot { return slot.Of(first) }
+			break
 		}
 	}
 	return func() { e.wrongSlot = before }
