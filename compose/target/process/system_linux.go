@@ -19,16 +19,16 @@ func childAttributes() *syscall.SysProcAttr {
 }
 
 // Paused implements Process. After SIGSTOP each thread stops when it notices, and may still answer a client before.
-func (c *child) Paused() bool {
-	groups := c.groups()
-	processes, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, file := range processes {
-		if _, group := threadState(file); slices.Contains(groups, group) &&
-			hasThreadOutside(filepath.Dir(file), group, stopped+ended) {
-			return false
-		}
+func (c *child) Paused() bool { return !procIsOurs() || hasStopped(c.PID(), c.groups()) }
+
+// hasStopped reports whether a process and its descendants have stopped, as far as they are in the groups. Looking at
+// all processes instead would take seconds beside hundreds of nodes.
+func hasStopped(pid int, groups []int) bool {
+	_, group := threadState(filepath.Join(procDir(pid), "stat"))
+	if slices.Contains(groups, group) && hasThreadOutside(procDir(pid), group, stopped+ended) {
+		return false
 	}
-	return true
+	return !slices.ContainsFunc(proc.Children(pid), func(child int) bool { return !hasStopped(child, groups) })
 }
 
 // States of a thread in proc(5).
