@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/bench/fake"
+	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/rig"
 	"github.com/clusterspec/clusterspec/bench/stats"
@@ -118,6 +119,28 @@ func TestTenPercentAreFound(t *testing.T) {
 	}
 	if !right() {
 		t.Error(words)
+	}
+}
+
+// The generators on epoll and on package net put servers in the same order.
+func TestGeneratorsRankAlike(t *testing.T) {
+	servers := []*rig.Server{slowServer(t, "base", 4*time.Millisecond), slowServer(t, "fast", time.Millisecond),
+		slowServer(t, "slow", 16*time.Millisecond)}
+	for name, ctx := range map[string]context.Context{"epoll": t.Context(), "net": load.WithPortable(t.Context())} {
+		o := honestOptions(3 * time.Second)
+		o.Connections = 8
+		session, err := Open(ctx, o, servers)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, _, err := session.Measure(ctx, "get-p1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if base, fast, slow := s.Parties[0], s.Parties[2], s.Parties[3]; fast.PerSecond <= base.PerSecond ||
+			base.PerSecond <= slow.PerSecond || slow.PerSecond == 0 {
+			t.Errorf("%s: %.0f, %.0f and %.0f requests a second", name, fast.PerSecond, base.PerSecond, slow.PerSecond)
+		}
 	}
 }
 

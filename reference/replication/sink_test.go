@@ -205,6 +205,24 @@ func checkError(t *testing.T, err error, want string) {
 	}
 }
 
+// lossy is a handler whose spool has lost its data.
+type lossy struct {
+	tape
+	MemorySpool
+}
+
+func (l *lossy) Spool() Spool           { return l }
+func (l *lossy) Bytes() ([]byte, error) { return nil, errors.New("the disk has failed") }
+
+func TestSinkDoesNotLoadWhatItsSpoolHasLost(t *testing.T) {
+	h := new(lossy)
+	in := "+PONG\r\n+OK\r\n+OK\r\n+FULLRESYNC " + idA + " 1\r\n$3\r\nabc"
+	err := NewSink(SinkConfig{}, 0).Receive(0, []byte(in), h)
+	if err == nil || !strings.Contains(err.Error(), "the disk has failed") || len(h.events) != 1 || h.Len() != 3 {
+		t.Errorf("%v after %q, with %d bytes in the spool", err, h.events, h.Len())
+	}
+}
+
 func TestSinkAcknowledgesEachSecondAndWhenAsked(t *testing.T) {
 	s := NewSink(SinkConfig{Have: mustID(idA), TimeoutMillis: 5000}, 0)
 	if err := s.Receive(100, []byte("+PONG\r\n+OK\r\n+OK\r\n"), &tape{}); err != nil {
@@ -265,7 +283,7 @@ func FuzzSinkReceive(f *testing.F) {
 	f.Add([]byte("+PONG\r\n+OK\r\n+OK\r\n+FULLRESYNC "+idA+" 1\r\n$9223372036854775807\r\nabc"), uint64(1))
 	f.Fuzz(func(t *testing.T, in []byte, seed uint64) {
 		whole, s, wholeErr := feed(in, nil)
-		if held := cap(s.snapshot.data) + cap(s.line); held > 4*len(in)+4096 {
+		if held := cap(s.Received()) + cap(s.snapshot.last) + cap(s.line); held > 4*len(in)+4096 {
 			t.Fatalf("%d bytes in, %d held", len(in), held)
 		}
 		r := rand.New(rand.NewPCG(seed, 0))
