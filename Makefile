@@ -12,7 +12,7 @@ $(error there is no go on your PATH, or it is too old: install Go 1.26 or newer 
 endif
 endif
 
-.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench bench-smoke benchcmp speed test test-all pages dist race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
+.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers bench-smoke benchcmp speed test test-all pages dist race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
 CONCURRENT = . $(NODES) ./steps/... ./compose/... ./bench/... ./reports/...
@@ -42,7 +42,7 @@ pages: bin ## make the pages of the published runs, in reports/out/published
 	for run in conformance versions; do \
 		bin/clusterspec merge --out $(OUT)/published/$$run reports/published/$$run/report.json.gz >/dev/null || test $$? -le 2 || exit; \
 	done
-	for run in bench-redis-7.0 bench-atomic; do \
+	for run in bench-peers bench-redis-7.0 bench-atomic; do \
 		mkdir -p $(OUT)/published/$$run && cp reports/published/$$run/bench.json $(OUT)/published/$$run/ && \
 		bin/clusterspec bench page $(OUT)/published/$$run/bench.json || exit; \
 	done
@@ -55,6 +55,14 @@ bench: ## compare the reference with redis-server; writes reports/out/bench/
 
 publish-bench: ## update the benchmark in reports/published and docs/bench.png; needs an idle machine
 	.ci/publish-bench $(ARGS)
+
+# The first of PEERS is the base, and should be the fastest.
+PEERS ?= --target 'redis-8.8=exec:redis-8.8 {options}' --target 'valkey-9.1=exec:valkey-9.1 {options}'
+publish-peers: bin ## update reports/published/bench-peers; needs an idle machine, and the servers of PEERS on PATH
+	PATH="$$PWD/bin:$$PATH" clusterspec bench $(PEERS) --target redis-server --target reference --part serving,figures \
+		--workload get,set --sweep=false --duration 20s --figures peak --out $(OUT)/peers
+	mkdir -p reports/published/bench-peers
+	cp $(OUT)/peers/bench.json $(OUT)/peers/summary.md reports/published/bench-peers/
 
 speed: ## compare the reference with redis-server, and list the goals it reaches (docs/speed.md)
 	$(GO) run $(if $(ARGS),./bench/speed $(ARGS),. bench --goals --out $(OUT)/goals $(TARGETS))
