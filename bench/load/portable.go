@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	// timerSlack is how late a timer of Go may fire. The loop spins through shorter waits, to send on time.
-	timerSlack = time.Millisecond
 	// writePatience is how long the loop waits for room in a socket before it leaves that to a goroutine.
 	writePatience = 200 * time.Microsecond
 	// readBytes is the size of a reading goroutine's buffer.
@@ -28,7 +26,7 @@ type portable struct {
 	timer  *time.Timer
 	events []event
 
-	slept, spun time.Duration // how long the loop had nothing to do
+	slept time.Duration // how long the loop had nothing to do
 }
 
 // news is what a goroutine tells the loop: the result of a read, or of a write that had to wait.
@@ -66,17 +64,11 @@ func (p *portable) wait(limit time.Duration) []event {
 	return p.events
 }
 
-// idle returns when there is news, and by the end of the limit.
+// idle returns when there is news, or after the limit. On Linux a timer is up to a millisecond late, which the sample
+// shows as lateness. Spinning instead would keep the reading goroutines from the processor, which nothing would show.
 func (p *portable) idle(limit time.Duration) {
 	began := time.Now()
-	if limit <= timerSlack {
-		for runtime.Gosched(); len(p.news) == 0 && time.Since(began) < limit; {
-			runtime.Gosched()
-		}
-		p.spun += time.Since(began)
-		return
-	}
-	p.timer.Reset(limit - timerSlack)
+	p.timer.Reset(limit)
 	select {
 	case n := <-p.news:
 		p.note(n)
@@ -101,12 +93,12 @@ func (p *portable) note(n news) {
 // generator is at its limit if the loop is never idle, or if it takes all cores but the one that a server needs.
 func (p *portable) account() func(*Sample) {
 	began, before := time.Now(), cputime.Own()
-	p.slept, p.spun = 0, 0
+	p.slept = 0
 	return func(s *Sample) {
 		used := cputime.Own() - before
 		cores := time.Duration(max(1, runtime.GOMAXPROCS(0)-1))
 		s.OwnCPU += used
-		s.Busy += max(time.Since(began)-p.slept-p.spun, (used-p.spun)/cores)
+		s.Busy += max(time.Since(began)-p.slept, used/cores)
 	}
 }
 

@@ -217,7 +217,7 @@ func (e core) dispatch(s *Session, r *Request) Status {
 	if e.eviction.limit > 0 && e.refusedForMemory(s, cmd, flags) {
 		return e.reject(s, cmd, errOOM)
 	}
-	if (flags.Has(Write) || cmd.Name == "ping") && !s.Primary {
+	if e.diskHasFailed() && (flags.Has(Write) || cmd.Name == "ping") && !s.Primary {
 		if text := e.misconf(); text != "" {
 			return e.reject(s, cmd, text)
 		}

@@ -356,6 +356,9 @@ const errMisconf = "MISCONF Redis is configured to save RDB snapshots, but it's 
 	"writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details " +
 	"about the RDB error."
 
+// diskHasFailed reports whether misconf may have an error.
+func (e *Engine) diskHasFailed() bool { return e.saver.lastFailed || e.file.failure != "" }
+
 // misconf returns the error for writes if the last save, or writing the append-only file, has failed; otherwise an
 // empty text.
 func (e *Engine) misconf() string {
