@@ -69,7 +69,7 @@ speed: ## compare the reference with redis-server, and list the goals it reaches
 	$(GO) test -run '^$$' -bench AgainstGoRedis ./reference/slot | grep x-faster
 	$(GO) test -run 'DoesNotAllocate|MemoryPerKey' -v ./reference/internal/engine ./reference/keyspace | grep -E '^(ok|---|FAIL)|bytes a key'
 
-bench-smoke: ## check the gates of bench/gates.yaml in a minute; fails only for a confirmed regression
+bench-smoke: ## check the gates of bench/gates.yaml in two minutes; fails only for a confirmed regression
 	@$(MAKE) --no-print-directory bin
 	bin/clusterspec bench gate --budget 9s --out $(OUT)/smoke $(TARGETS) || test $$? -eq 2
 

@@ -14,6 +14,7 @@ import (
 
 // The published benchmarks are the source of all figures in the pages.
 const (
+	publishedPeers     = "../reports/published/bench-peers/bench.json"
 	publishedBenchmark = "../reports/published/bench-redis-7.0/bench.json"
 	publishedAtomic    = "../reports/published/bench-atomic/bench.json"
 )
@@ -23,34 +24,37 @@ const speedBegins = "<!-- made from the published benchmark by go test ./docs -r
 
 // TestSpeed checks that the tables in README.md and speed.md match the published benchmarks.
 func TestSpeed(t *testing.T) {
-	r, err := result.ReadFile(publishedBenchmark)
-	if err != nil {
-		t.Fatal(err)
-	}
+	peers, whole, atomic := published(t, publishedPeers), published(t, publishedBenchmark), published(t, publishedAtomic)
 	short := head("requests per second", "one at a time", "pipeline of 16", "pipeline of 100")
-	whole := head("", "pipeline", "requests per second", "processor time per request", "p99")
+	closed := head("", "pipeline", "fastest peer", "requests per second", "processor time per request", "p99")
+	open := head("", "requests per second", "p50", "p99", "processor time per request")
 	for _, operation := range []string{"GET", "SET"} {
 		cells := []string{operation}
 		for _, pipeline := range []int{1, 16, 100} {
-			id := fmt.Sprintf("%s-p%d", strings.ToLower(operation), pipeline)
-			throughput := ratio(t, r, id, duet.Throughput)
-			cells = append(cells, fmt.Sprintf("%.1f times", throughput.Ratio))
-			line := []string{operation, fmt.Sprint(pipeline)}
-			for _, m := range []duet.Metric{duet.Throughput, duet.CPU, duet.P99} {
-				c := ratio(t, r, id, m)
-				line = append(line, fmt.Sprintf("%.2f [%.2f, %.2f]", c.Ratio, c.Low, c.High))
-			}
-			whole += row(line...)
+			s := seriesOf(t, peers, fmt.Sprintf("%s-p%d", strings.ToLower(operation), pipeline))
+			peer := fastestPeer(s)
+			cells = append(cells, fmt.Sprintf("%.1f times", ratioTo(s, peer, duet.Throughput).Ratio))
+			closed += row(operation, fmt.Sprint(pipeline), peer, interval(s, peer, duet.Throughput),
+				interval(s, peer, duet.CPU), interval(s, peer, duet.P99))
 		}
 		short += row(cells...)
+		s := seriesOf(t, peers, strings.ToLower(operation)+"-p1-open")
+		base := s.Parties[0].Name
+		open += row(operation, fmt.Sprintf("%.0f", s.RatePerSecond), interval(s, base, duet.P50),
+			interval(s, base, duet.P99), interval(s, base, duet.CPU))
 	}
 	goldenParts(t, "../README.md", speedBegins, short)
-	atomic, err := result.ReadFile(publishedAtomic)
+	goldenParts(t, "speed.md", speedBegins, closed, open, serversTable(peers), runTable(peers), figuresTable(t, whole),
+		runTable(whole), runTable(atomic), serversTable(atomic))
+}
+
+func published(t *testing.T, path string) *result.Result {
+	t.Helper()
+	r, err := result.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	goldenParts(t, "speed.md", speedBegins, whole, runTable(r), figuresTable(t, r), runTable(atomic),
-		atomicTable(atomic))
+	return r
 }
 
 // runTable says when and where a result was measured.
@@ -60,8 +64,8 @@ func runTable(r *result.Result) string {
 		row(r.Started.Format(time.DateOnly), e.CPU, fmt.Sprint(e.Cores), e.OS+", kernel "+e.Kernel)
 }
 
-// atomicTable has a row for each figure, and a column for each server with its ratio to the first one.
-func atomicTable(r *result.Result) string {
+// serversTable has a row for each figure, and a column for each server with its ratio to the first one.
+func serversTable(r *result.Result) string {
 	titles := []string{""}
 	for _, target := range r.Targets {
 		titles = append(titles, target.Name)
@@ -126,16 +130,47 @@ func figuresTable(t *testing.T, r *result.Result) string {
 	return table
 }
 
-// ratio compares the reference with redis-server in a series.
-func ratio(t *testing.T, r *result.Result, id string, m duet.Metric) duet.Comparison {
+func seriesOf(t *testing.T, r *result.Result, id string) *result.Series {
 	t.Helper()
-	for _, s := range r.Series {
-		for _, c := range s.Comparisons {
-			if s.ID == id && c.Other == "reference" && c.Metric == m {
-				return c
-			}
+	at := slices.IndexFunc(r.Series, func(s result.Series) bool { return s.ID == id })
+	if at < 0 {
+		t.Fatalf("the published benchmark has no series %s", id)
+	}
+	return &r.Series[at]
+}
+
+// fastestPeer is the base, unless another real server has a higher throughput.
+func fastestPeer(s *result.Series) string {
+	name, most := s.Parties[0].Name, 1.0
+	for _, c := range s.Comparisons {
+		isPeer := c.Other != "reference" && !strings.HasSuffix(c.Other, result.TwinSuffix)
+		if isPeer && c.Metric == duet.Throughput && c.Ratio > most {
+			name, most = c.Other, c.Ratio
 		}
 	}
-	t.Fatalf("the published benchmark does not compare the %s of %s", m, id)
-	return duet.Comparison{}
+	return name
+}
+
+// ratioTo compares the reference with a peer. If that is not the base, the interval spans those of both ratios to it.
+func ratioTo(s *result.Series, peer string, m duet.Metric) stats.Interval {
+	toBase := func(name string) stats.Interval {
+		for _, c := range s.Comparisons {
+			if c.Other == name && c.Metric == m {
+				return c.Interval
+			}
+		}
+		return stats.Interval{Ratio: 1, Low: 1, High: 1}
+	}
+	own, other := toBase("reference"), toBase(peer)
+	return stats.Interval{Ratio: own.Ratio / other.Ratio, Low: own.Low / other.High, High: own.High / other.Low}
+}
+
+// interval formats ratioTo, and says if the generator or the tail of the latencies has spoilt it.
+func interval(s *result.Series, peer string, m duet.Metric) string {
+	c := ratioTo(s, peer, m)
+	text := fmt.Sprintf("%.2f [%.2f, %.2f]", c.Ratio, c.Low, c.High)
+	if s.Spoilt(&duet.Comparison{Base: peer, Other: "reference", Metric: m, Interval: c}) != "" {
+		text += " †"
+	}
+	return text
 }
