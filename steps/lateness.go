@@ -44,7 +44,7 @@ func lateness() time.Duration {
 // queueing estimates from Linux's /proc/stat how long a thread waits for a processor: for a time slice of each thread
 // before it.
 func queueing(stat string) time.Duration {
-	const timeSlice = 1500 * time.Microsecond
+	const timeSlice = 2 * time.Millisecond
 	var processors, runnable int
 	for line := range strings.Lines(stat) {
 		switch name, value, _ := strings.Cut(strings.TrimSpace(line), " "); {

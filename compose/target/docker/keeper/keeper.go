@@ -56,7 +56,7 @@ func serve(socket string) error {
 		return err
 	}
 	server := rpc.NewServer()
-	if err := server.Register(&Keeper{host: process.NewHost(), started: map[int]process.Process{}}); err != nil {
+	if err := server.Register(&Keeper{host: process.NewHost()}); err != nil {
 		return err
 	}
 	server.ServeConn(harness)
@@ -65,9 +65,9 @@ func serve(socket string) error {
 
 // Keeper is the service that the harness calls with net/rpc.
 type Keeper struct {
-	host    process.Host
-	mutex   sync.Mutex
-	started map[int]process.Process // by process id
+	host     process.Host
+	starting sync.Mutex // held while a process is not in started yet, or reapOrphans could take it for one
+	started  sync.Map   // process id to process.Process; signals must not wait for others to start
 }
 
 // Program says what to start.
@@ -84,24 +84,22 @@ func (k *Keeper) Start(p Program, pid *int) error {
 		return err
 	}
 	p.Args[0] = path
-	k.mutex.Lock() // or reapOrphans could take the process for one
-	defer k.mutex.Unlock()
+	k.starting.Lock()
+	defer k.starting.Unlock()
 	running, err := k.host.Start(p.Args, p.Dir, p.Log)
 	if err != nil {
 		return err
 	}
 	*pid = running.PID()
-	k.started[*pid] = running
+	k.started.Store(*pid, running)
 	return nil
 }
 
 var errGone = errors.New("there is no such process")
 
 func (k *Keeper) find(pid int) (process.Process, error) {
-	k.mutex.Lock()
-	defer k.mutex.Unlock()
-	if found, is := k.started[pid]; is {
-		return found, nil
+	if found, is := k.started.Load(pid); is {
+		return found.(process.Process), nil
 	}
 	return nil, errGone
 }
@@ -114,18 +112,18 @@ func (k *Keeper) Await(pid int, how *string) error {
 	}
 	<-running.Done()
 	*how = running.State()
-	k.mutex.Lock()
-	defer k.mutex.Unlock()
-	delete(k.started, pid)
-	k.reapOrphans()
+	k.started.CompareAndDelete(pid, running)
+	go k.reapOrphans()
 	return nil
 }
 
 // reapOrphans waits for the processes that have lost their parent, such as a server that was killed together with its
 // init. They become children of the keeper, which is the container's first process.
 func (k *Keeper) reapOrphans() {
-	for _, pid := range proc.Children(os.Getpid()) {
-		if k.started[pid] == nil {
+	k.starting.Lock()
+	defer k.starting.Unlock()
+	for _, pid := range proc.Adopted() {
+		if _, own := k.started.Load(pid); !own {
 			proc.Reap(pid)
 		}
 	}

@@ -209,10 +209,15 @@ func (t *topic) pauseOrResume(kind, name string, down bool, do func(target.Pause
 	}
 	t.Disconnect(m)
 	t.RecordFault(kind, name)
+	began := time.Now()
 	if err := do(pauser, t.Ctx); err != nil {
 		return err
 	}
 	m.Down = down // not WasDown: it keeps its memory
+	// The next steps count on the time before the other nodes notice.
+	if took := time.Since(began); down && took > max(t.NodeTimeout/2, time.Second) {
+		return &verdict.Missed{Reason: fmt.Sprintf("pausing node %s took %s", name, took.Round(time.Millisecond))}
+	}
 	return nil
 }
 
