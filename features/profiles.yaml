@@ -576,6 +576,10 @@
       because: The node crashes if a library writes to the log while it is loaded
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/modules/lua/script_lua.c
       fault: Valkey 9.1 crashes when a library that writes to the log is loaded
+    - ids: [atomic/restart/2]
+      because: Valkey has no CLUSTER MIGRATION; its atomic migrations start at the source
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/commands/cluster-migrateslots.json
+      absent: true
     - ids: [atomic/changes/5]
       because: While a slot is copied, the threads that write to clients mix up the changes that are sent to the target
       source: https://github.com/valkey-io/valkey/issues/4545

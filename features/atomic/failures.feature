@@ -191,6 +191,16 @@ Feature: Node failures during an atomic migration
       Then within 10 node timeouts every node reports cluster_state "ok"
       And each key is stored on the node that owns its slot, and nowhere else
 
+    @id:atomic/restart/2 @must @needs:atomic-moves @needs:append-only @needs:restart
+    Scenario: The target of a completed import has its keys after a restart from the append-only file
+      Given a cluster of 3 primaries
+      And a cluster client writes 20 keys of slots 0-9
+      When a client sends "CLUSTER MIGRATION IMPORT 0 9" to node B
+      Then within 10 node timeouts every node names B as the owner of slot 9
+      When node B is restarted
+      Then within 10 node timeouts every node reports cluster_state "ok"
+      And a cluster client reads every one of the keys back
+
   Rule: The target keeps its own function libraries
 
     @id:atomic/functions/1 @must @since:7.0 @needs:atomic-moves @cmd:function-load

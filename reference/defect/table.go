@@ -795,6 +795,7 @@ const (
 	RightsAfterRedirection
 	Auth2WithoutUser
 	ScriptedSlotsCrash
+	ImportLostAtRestart
 
 	count
 )
@@ -1892,6 +1893,8 @@ var table = [count]Info{
 		"never ends an import that it has inherited in a failover, and refuses others"},
 	CancelledStaysHidden: {"cancelled-stays-hidden", "atomic",
 		"hides the keys of a slot whose atomic migration was cancelled, also those that come later"},
+	ImportLostAtRestart: {"import-lost-at-restart", "atomic",
+		"deletes the keys of a completed CLUSTER MIGRATION IMPORT when it loads its append-only file"},
 	AtomicCountsTwice: {"atomic-counts-twice", "atomic",
 		"counts the keys that it has received in an atomic slot migration twice in DBSIZE"},
 	EndlessLines: {"lines-without-limit", "limits", "buffers a request line without any limit"},

@@ -4,11 +4,12 @@ package work
 type Defect string
 
 const (
-	sourceToldFirst         Defect = "source-told-first"
-	sourceOpenedFirst       Defect = "source-opened-first"
-	keysLeftBehind          Defect = "keys-left-behind"
-	trustMemoryAfterRestart Defect = "trust-memory-after-restart"
-	progressInvented        Defect = "progress-invented"
+	sourceToldFirst          Defect = "source-told-first"
+	sourceOpenedFirst        Defect = "source-opened-first"
+	keysLeftBehind           Defect = "keys-left-behind"
+	trustMemoryAfterRestart  Defect = "trust-memory-after-restart"
+	progressInvented         Defect = "progress-invented"
+	stuckAfterSourceFailover Defect = "stuck-after-source-failover"
 
 	// EffectBeforeIntent and ActAfterLease are implemented by package server.
 	EffectBeforeIntent Defect = "effect-before-intent"
@@ -23,6 +24,8 @@ func Defects() map[Defect]string {
 		keysLeftBehind:    "assigns a slot to the target after the first batch of keys, even if more keys are left",
 		trustMemoryAfterRestart: "after a restart, treats the slots that were open before as migrated, without " +
 			"checking them",
+		stuckAfterSourceFailover: "does not tell the target of open slots that their source has failed over, so the " +
+			"move never ends",
 		progressInvented:   "counts each migrated key twice",
 		EffectBeforeIntent: "opens slots before the operation is committed to the journal, which may still reject it",
 		ActAfterLease:      "continues its operations after another controller has become the leader",

@@ -1,6 +1,7 @@
 package work_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/clusterspec/clusterspec/reference/control/work"
@@ -35,7 +36,11 @@ func notices(t *testing.T, k int, defect work.Defect) (noticed bool) {
 		}
 		noticed = j.failed
 	}()
-	interrupted(j, migration, interruptions[0], k, defect)
+	how := interruptions[0]
+	if defect == "stuck-after-source-failover" {
+		how = interruptions[slices.IndexFunc(interruptions, func(i interruption) bool { return i.ofNode })]
+	}
+	interrupted(j, migration, how, k, defect)
 	return j.failed
 }
 

@@ -55,7 +55,7 @@ func (w *worker) reopen(seen *topology.Cluster, l *lane) error {
 	}
 	open, misled := l.slots.And(l.open), topology.Slots{}
 	for slot := range open.All() {
-		if seen.Views[l.to.ID].Owner(slot) != l.from.ID {
+		if seen.Views[l.to.ID].Owner(slot) != l.from.ID && w.defect != stuckAfterSourceFailover {
 			misled.Add(slot)
 		}
 	}

@@ -1294,6 +1294,9 @@ func (e *Engine) twinStopReceiving(m *slotMove) {
 			e.countedTwice += e.DB.LenSlot(s)
 		}
 	}
+	if m.State == migration.Completed && e.loading != nil && !e.replica && e.Defects.Has(defect.ImportLostAtRestart) {
+		e.DropSlots(&m.Slots)
+	}
 	if !succeeded && decides && !e.Defects.Has(defect.AtomicCancelLeavesKeys) {
 		foreign := m.Slots
 		foreign.Subtract(e.Cluster.Myself().Slots)
