@@ -12,6 +12,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/topic/audit"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/client"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/commands"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/config"
@@ -37,7 +38,7 @@ import (
 var topics = []func(*world.World) step.Topic{
 	setup.Steps, config.Steps, topology.Steps, info.Steps, client.Steps, traffic.Steps, library.Steps, pubsub.Steps,
 	keys.Steps, commands.Steps, random.Steps, migration.Steps, fault.Steps, puppets.Steps, replication.Steps,
-	security.Steps, tool.Steps, controller.Steps,
+	security.Steps, tool.Steps, controller.Steps, audit.Steps,
 }
 
 // stepsFor returns the steps of all topics for a scenario, in all their wordings.

@@ -17,6 +17,31 @@ Feature: Acknowledged writes
       When the clients stop
       Then every running node reports cluster_state "ok"
 
+    @id:failure/writes/15 @must @since:7.0 @needs:kill @needs:restart @cmd:wait
+    Scenario: A failover loses no write that WAIT has found on the replica, and applies none twice
+      Given a cluster of 3 primaries with 1 replica each
+      And audited clients write to 8 keys in each of the slots 0, 5461 with expiries
+      When node A is killed
+      Then within 20 node timeouts node B lists A1 as a primary
+      And within 20 node timeouts every audited client is served
+      When node A is restarted
+      Then the cluster recovers, and nodes A1, B, C are made its primaries
+      And an audit finds every write, except those that the protocol allows to be lost
+
+    @id:failure/writes/16 @must @since:7.0 @needs:kill @needs:restart @cmd:cluster-setslot
+    Scenario: A slot whose source fails over while it migrates is served again once its move is completed
+      Given a cluster of 3 primaries with 1 replica each
+      And audited clients write to 8 keys in each of the slots 0, 10923
+      And slot 0 is migrating from node A to node B
+      And node A migrates a third of the keys of slot 0 to node B
+      When node A is killed
+      Then within 20 node timeouts node C lists A1 as a primary
+      And for 1 node timeout no audited client gets an unexpected error
+      When the interrupted move of slot 0 to the shard of node B is completed
+      And node A is restarted
+      Then the cluster recovers, and nodes A1, B, C are made its primaries
+      And an audit finds every write, except those that the protocol allows to be lost
+
   Rule: Without a failover, no acknowledged write is lost
 
     @id:failure/writes/2 @must @core @needs:pause

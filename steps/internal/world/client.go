@@ -53,6 +53,7 @@ func (c *Client) Do(m *cluster.Member, args ...string) (wire.Value, error) {
 	if err != nil {
 		return wire.Value{}, c.w.NoAnswer(m, err)
 	}
+	c.w.announceFailover(m, args)
 	sent := time.Now()
 	value, err := conn.Do(ctx, m.AdaptRequest(args)...)
 	if err == nil {
@@ -81,6 +82,7 @@ func (c *Client) Pipeline(m *cluster.Member, commands ...[]string) ([]wire.Value
 	sent := slices.Clone(commands)
 	for i, args := range commands {
 		sent[i] = m.AdaptRequest(args)
+		c.w.announceFailover(m, args)
 	}
 	began := time.Now()
 	values, err := conn.Pipeline(ctx, sent...)

@@ -13,6 +13,9 @@ import (
 
 // RecordFault records a fault that is about to be injected into nodes or links.
 func (w *World) RecordFault(kind string, nodes ...string) {
+	if w.Auditor != nil {
+		w.Auditor.BeforeFault(kind, nodes)
+	}
 	w.faults = append(w.faults, injectedFault{time.Now(), reports.Fault{Kind: kind, Nodes: nodes, Text: w.step}})
 }
 

@@ -50,6 +50,7 @@ type World struct {
 	Data         Dataset
 	Writer       *workload.ClusterClient // the last cluster client that wrote
 	Traffic      *workload.Traffic       // background clients
+	Auditor      Auditor                 // nil unless audited clients write
 
 	Scratch            string         // a temporary folder, created on demand
 	unused             []*target.Port // reserved ports without a listener
@@ -62,6 +63,7 @@ type World struct {
 	Checks        int
 	Waits         []reports.Wait
 	Writes        *reports.Writes
+	Observed      []record.Observation // by the Auditor; complete after EndSteps
 	Trace         record.Trace
 	faults        []injectedFault
 	recorder      *cluster.Recorder // nil: no recording
@@ -92,6 +94,9 @@ func (w *World) BeginStep(text string) { w.step, w.StepBegan = text, time.Now() 
 func (w *World) EndSteps() {
 	if w.Traffic != nil {
 		w.Traffic.End()
+	}
+	if w.Auditor != nil {
+		w.Observed = w.Auditor.End()
 	}
 	w.recorder.Snapshot(w.Cluster, "at")
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -59,6 +60,9 @@ func (t *topic) controllerStatements() []step.Sentence {
 	}
 }
 
+// failoverPath matches the request for a failover, and captures the replica.
+var failoverPath = regexp.MustCompile(`^/cluster/nodes/([^/]+)/failover`)
+
 func (t *topic) asks(method, path, body string) error {
 	c, err := t.running()
 	if err != nil {
@@ -70,6 +74,9 @@ func (t *topic) asks(method, path, body string) error {
 	}
 	if body, err = t.Resolve(ids.Replace(body)); err != nil {
 		return err
+	}
+	if m := failoverPath.FindStringSubmatch(path); m != nil && t.Auditor != nil {
+		t.Auditor.BeforeFailover(t.Cluster.NameOf(m[1]), strings.Contains(body, `"mode"`))
 	}
 	if t.status, t.answer, err = c.ask(t.Ctx, method, path, body); err != nil {
 		return t.Check("", false, err.Error(), "an answer to "+method+" "+path)

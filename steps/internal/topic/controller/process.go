@@ -25,8 +25,8 @@ import (
 // can be tested too: the variable CLUSTERSPEC_CONTROLLER has their command line, with {cluster}, {listen}, {dir}, {id},
 // {raft} and {peers} in it.
 
-// controllerVariable is the environment variable with the command line of the controller.
-const controllerVariable = "CLUSTERSPEC_CONTROLLER"
+// Variable is the environment variable with the command line of the controller.
+const Variable = "CLUSTERSPEC_CONTROLLER"
 
 const (
 	// readyLimit is long, because the machine may be busy; a controller that ends is noticed at once.
@@ -56,7 +56,7 @@ type controllerProcess struct {
 
 // controllerCommand returns the command line of a controller with its placeholders, or nil if there is none.
 func controllerCommand() []string {
-	if command := os.Getenv(controllerVariable); command != "" {
+	if command := os.Getenv(Variable); command != "" {
 		return strings.Fields(command)
 	}
 	program, err := os.Executable()
@@ -70,7 +70,7 @@ func controllerCommand() []string {
 // ControllerMissing says why no controller can be started, or returns "".
 func ControllerMissing(context.Context, target.Node) string {
 	if controllerCommand() == nil {
-		return "this program cannot run as a controller; put the command line of one in " + controllerVariable
+		return "this program cannot run as a controller; put the command line of one in " + Variable
 	}
 	return ""
 }

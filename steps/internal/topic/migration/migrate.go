@@ -1,8 +1,10 @@
 package migration
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -24,6 +26,8 @@ func (t *topic) migrationActions() []step.Sentence {
 		step.Define(`node `+step.Node+` migrates a third of the keys of slot (\d+) to node `+step.Node, t.migrateThird),
 		step.Define(`node `+step.Node+` migrates all keys of slot (\d+) to node `+step.Node+`, (\d+) at a time`,
 			t.migrateAll),
+		step.Define(`the interrupted move of slot (\d+) to the shard of node `+step.Node+` is completed`,
+			t.completeMove),
 		step.Define(`(\d+) keys in slot (\d+) with values from (\d+) to (\d+) bytes`, t.keysOfSizes),
 	}
 }
@@ -81,8 +85,12 @@ func (t *topic) closeSlots() {
 // assignEverywhere sends SETSLOT NODE to all primaries, the new owner first. Its claim decides, and the others would
 // learn it from the bus anyway.
 func (t *topic) assignEverywhere(slot int, owner string) error {
+	primaries, err := t.primariesAfterFailovers(owner)
+	if err != nil {
+		return err
+	}
 	names := []string{owner}
-	for _, m := range t.Primaries() {
+	for _, m := range primaries {
 		if m.Name != owner {
 			names = append(names, m.Name)
 		}
@@ -94,6 +102,24 @@ func (t *topic) assignEverywhere(slot int, owner string) error {
 		}
 	}
 	return nil
+}
+
+// primariesAfterFailovers returns the primaries with which the cluster was formed, or the replicas that have taken
+// their place, as one node sees them.
+func (t *topic) primariesAfterFailovers(asked string) ([]*cluster.Member, error) {
+	primaries := slices.Clone(t.Primaries())
+	if t.Cluster.Shape.Replicas == 0 {
+		return primaries, nil
+	}
+	return primaries, t.EachView("node "+asked, func(v *cluster.View) error {
+		for i, m := range primaries {
+			line, _ := v.Line(m.Name)
+			if successor := t.Cluster.NameOf(line.PrimaryID); t.Cluster.Shape.PrimaryOf(successor) == m.Name {
+				primaries[i] = cmp.Or(t.Cluster.Member(successor), m)
+			}
+		}
+		return nil
+	})
 }
 
 func (t *topic) moveSlots(from, to int, source, destination string) error {
@@ -134,6 +160,9 @@ func (t *topic) migrate(from, to string, keys []string, want string) error {
 	if err != nil {
 		return err
 	}
+	if t.Auditor != nil && value.Text == "NOKEY" { // its clients have deleted the keys, or these have expired
+		return nil
+	}
 	return t.CheckReply(members[0], value, want)
 }
 
@@ -152,12 +181,15 @@ func (t *topic) migrateAll(from string, slot int, to string, atOnce int) error {
 	return t.migrateSlotKeys(from, slot, to, atOnce)
 }
 
+// mostKeys limits how many keys of a slot are listed if the scenario does not know their number.
+const mostKeys = 10_000
+
 func (t *topic) migrateThird(from string, slot int, to string) error {
 	source, err := t.Node(from)
 	if err != nil {
 		return err
 	}
-	keys, err := t.keysInSlot(source, slot, len(t.Data.Values))
+	keys, err := t.keysInSlot(source, slot, cmp.Or(len(t.Data.Values), mostKeys))
 	if err != nil {
 		return err
 	}
@@ -174,12 +206,23 @@ func (t *topic) migrateSlotKeys(from string, slot int, to string, atOnce int) er
 	if err != nil {
 		return err
 	}
+	return t.drain(source, slot, atOnce, func(keys []string) error { return t.migrate(from, to, keys, `simple "OK"`) })
+}
+
+// drain passes the keys of a slot to migrate until none is left. It fails if they do not leave.
+func (t *topic) drain(source *cluster.Member, slot, atOnce int, migrate func(keys []string) error) error {
+	const mostTries = 10
+	tries := map[string]int{}
 	for {
 		keys, err := t.keysInSlot(source, slot, atOnce)
 		if err != nil || len(keys) == 0 {
 			return err
 		}
-		if err := t.migrate(from, to, keys, `simple "OK"`); err != nil {
+		if tries[keys[0]]++; tries[keys[0]] > mostTries {
+			return t.Check(source.Name, false, fmt.Sprintf("%q after %d MIGRATEs", keys[0], mostTries),
+				"keys that leave when they are migrated")
+		}
+		if err := migrate(keys); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,26 @@
+package world
+
+import (
+	"strings"
+
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
+)
+
+// Auditor decides which acknowledged writes a cluster was allowed to lose. For that it has to know what the steps of
+// other topics do.
+type Auditor interface {
+	// BeforeFault gets the arguments of RecordFault.
+	BeforeFault(kind string, nodes []string)
+	// BeforeFailover says that a replica is asked to take over; forced means with FORCE or TAKEOVER.
+	BeforeFailover(replica string, forced bool)
+	// End stops its clients, and returns what it has observed.
+	End() []record.Observation
+}
+
+// announceFailover tells the Auditor of a request that is CLUSTER FAILOVER.
+func (w *World) announceFailover(m *cluster.Member, args []string) {
+	if w.Auditor != nil && len(args) > 1 && strings.EqualFold(args[0]+" "+args[1], "CLUSTER FAILOVER") {
+		w.Auditor.BeforeFailover(m.Name, len(args) > 2)
+	}
+}
