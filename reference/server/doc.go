@@ -10,7 +10,8 @@
 //	links.go           connections to other nodes, which tests can cut
 //	seeds.go           finds the cluster by the option cluster-seeds
 //	memory_linux.go    memory for keys, outside the Go heap
-//	disk.go            the file system, which tests replace by one that fails
+//	disk.go            the file system; memorydisk.go simulates one that fails
+//	virtual.go         a node on that disk, with the time and the network of a simulator
 //	nodesfile.go       nodes.conf: locked, replaced atomically
 //	dumpfile.go        dump.rdb: written in the background, replaced atomically
 //	appendfile.go      the append-only file: written before replies are sent, fsynced in the background

@@ -154,29 +154,19 @@ func (n *memoryNode) start(options []string) error {
 }
 
 func (n *memoryNode) begin(options []string) error {
-	parsed, err := config.Parse(append([]string{"--dir", "/data", "--port", "6379", "--cluster-enabled", "no",
+	parsed, err := config.Parse(append([]string{"--dir", memoryDir, "--port", "6379", "--cluster-enabled", "no",
 		"--enable-debug-command", "yes"}, options...), nil)
 	if err != nil {
 		return err
 	}
 	n.jobs, n.replies, n.rand = nil, nil, rand.New(rand.NewPCG(1, 1))
-	log := newLogger(n.log, parsed)
-	began := n.time
-	const nodesConf = "/data/nodes.conf"
-	port := uint16(parsed.Int("port"))
-	saved, _ := n.disk.read(nodesConf) // there is none at the first start
 	n.seed++
-	life, err := startNode(n.disk, parsed, log, node.Config{Options: parsed, Port: port, BusPort: port + busPortOffset,
-		NodesConf: saved, Seed: n.seed, Now: clock.Instant{Wall: n.now()}})
+	d, err := startInMemory(n.disk, parsed, n.log, n.seed, func() time.Time { return n.time },
+		func(job func()) { n.jobs = append(n.jobs, job) })
 	if err != nil {
 		return err
 	}
-	d := &driver{node: life, config: parsed, log: log, start: began, clock: func() time.Time { return n.time },
-		ready: make(chan struct{}), links: wholeNetwork{}}
-	d.saveNodes = func(content []byte, _ bool) error { return putFile(n.disk, nodesConf, content) }
-	d.dumper = newDumper(n.disk, parsed, nil)
-	d.appender = &appender{disk: n.disk, options: parsed, background: func(f func()) { n.jobs = append(n.jobs, f) },
-		flushed: func(err error) { life.Flushed(d.now(), err) }}
+	life := d.node
 	n.driver = d
 	n.turn()
 	for life.Loading() && !n.ended() {
