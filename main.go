@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -53,7 +54,7 @@ func newRoot(args []string) *cobra.Command {
 	root.AddCommand(
 		stepscli.Run(version()), stepscli.List(), stepscli.Ladder(version()), stepscli.Check(sim.MeasureLoss),
 		stepscli.Explain(), stepscli.Diff(), stepscli.Merge(), stepscli.Repro(version()),
-		stepscli.Init(version()), stepscli.Badge(),
+		stepscli.Init(version()), stepscli.Badge(), stepscli.Storm(version(), simulate),
 		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
 		referencecli.Node(), referencecli.ClusterWith(control.Beside),
 		control.CommandWith(version(), access.Lend), control.CtlWith(access.Lend),
@@ -63,6 +64,11 @@ func newRoot(args []string) *cobra.Command {
 	usage.WrapHelp(root)
 	root.SetArgs(args)
 	return root
+}
+
+// simulate passes the reference's storm in virtual time to the command of the harness.
+func simulate(ctx context.Context, s stepscli.Simulation) (map[int]string, bool) {
+	return referencecli.Simulation(s).Run(ctx)
 }
 
 // benchReference passes functions of the reference to the benchmark, which must not import it.

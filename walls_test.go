@@ -63,8 +63,8 @@ func TestWalls(t *testing.T) {
 }
 
 // stepsLayers lists the packages of steps/internal. Each may import only those after it.
-var stepsLayers = []string{"topic", "step", "invariant", "world", "workload", "cluster", "model", "sample", "expect",
-	"parse", "verdict", "record", "show"}
+var stepsLayers = []string{"storm", "topic", "step", "invariant", "world", "workload", "cluster", "model", "sample",
+	"expect", "parse", "verdict", "record", "show"}
 
 // wallInSteps says why a package of steps/internal must not import another package, or returns "".
 func wallInSteps(path, imported string) string {

@@ -9,6 +9,7 @@
 // # Running
 //
 //	run.go                  Run and List; options.go has their Options, ladder.go has Climb
+//	player.go               runs scenarios one by one as they are written, for a storm
 //	repeat.go               repetitions and retries; stalls.go repeats what failed while the machine stalled
 //	suite.go                runs godog on one target; formatter.go passes its results to the ledger
 //	topics.go               lists the topics, and registers their steps with godog
@@ -31,6 +32,7 @@
 //
 // Each imports only those below it.
 //
+//	storm                   draws random histories as scenarios, and shrinks those that fail
 //	topic/*                 the steps: one package for each topic, with the state that only it needs
 //	step                    how a step is defined, and the patterns that topics share
 //	invariant               what must hold after every scenario

@@ -11,6 +11,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
 
 // Options say what to run, on which targets and how.
@@ -78,8 +79,9 @@ type Options struct {
 	// Progress is called with events, from several goroutines at once.
 	Progress func(reports.Event)
 
-	formLimit time.Duration        // how long a cluster may take to form; 0: depends on the node timeout
-	lateness  func() time.Duration // measures how late timers fire; nil: the default
+	formLimit time.Duration              // how long a cluster may take to form; 0: depends on the node timeout
+	lateness  func() time.Duration       // measures how late timers fire; nil: the default
+	observe   func([]record.Observation) // gets what the audit of each scenario has observed; may be nil
 }
 
 func (o *Options) rounds() int { return max(1, o.Repeat) }

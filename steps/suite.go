@@ -189,6 +189,9 @@ func (s *suite) end(w *world.World, err error) {
 		views = w.Cluster.Evidence()
 	}
 	s.ledger.endScenario(w, views, broken)
+	if s.options.observe != nil {
+		s.options.observe(w.Observed)
+	}
 	if s.options.Record != nil {
 		s.options.Record(w.Recording(err != nil))
 	}

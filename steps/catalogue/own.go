@@ -66,6 +66,15 @@ func OwnFeatures(dir string, other fs.FS) fs.FS {
 	if err != nil {
 		return &ownFeatures{own, &UsageError{fmt.Sprintf("reading the features of %s: %v", dir, err)}}
 	}
+	return withSuiteData(own, other)
+}
+
+// OwnFeature is like OwnFeatures for the text of a single file.
+func OwnFeature(name, text string, other fs.FS) fs.FS {
+	return withSuiteData(fstest.MapFS{name: {Data: []byte(text)}}, other)
+}
+
+func withSuiteData(own fstest.MapFS, other fs.FS) fs.FS {
 	for _, name := range suiteData {
 		if text, err := fs.ReadFile(other, name); err == nil && own[name] == nil {
 			own[name] = &fstest.MapFile{Data: text}

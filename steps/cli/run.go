@@ -234,8 +234,10 @@ func (f *runFlags) finish(report *reports.Report, console *reports.Console) erro
 }
 
 // exitError returns the exit code of a report, with any error of writing it.
-func exitError(report *reports.Report, written error) error {
-	code := report.Exit()
+func exitError(report *reports.Report, written error) error { return exitWith(report.Exit(), written) }
+
+// exitWith returns an exit code, with any error of writing the results.
+func exitWith(code int, written error) error {
 	switch {
 	case code == reports.ExitExpected:
 		return written

@@ -1,0 +1,103 @@
+package storm
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
+)
+
+// Player runs scenarios on the target. Package steps has one.
+type Player interface {
+	Target() reports.Target
+	Lacks(ability string) string
+	KnownFault(id string) *reports.Declared
+	Play(ctx context.Context, feature string, recorded bool) (*record.Played, error)
+}
+
+// Sample is a feature that needs what histories need, for examining a target.
+const Sample = `Feature: What a storm needs
+  @needs:proxy @needs:append-only
+  Scenario: A cluster with replicas
+    Given a cluster of 3 primaries with 1 replica each
+    Then every node reports cluster_state "ok"
+`
+
+// The abilities of @needs: tags that histories use.
+const (
+	canKill       = "kill"
+	canStop       = "stop"
+	canRestart    = "restart"
+	canPause      = "pause"
+	canWipe       = "wipe"
+	canProxy      = "proxy"
+	canAppend     = "append-only"
+	canConfigure  = "config"
+	canControl    = "controller"
+	canMoveAtOnce = "atomic-moves"
+)
+
+// Abilities that no tag names. Options are abilities too, by their text.
+const (
+	canImport = "CLUSTER MIGRATION IMPORT"
+	canExpire = "absolute expiry times"
+)
+
+// abilities has what a target can do.
+type abilities map[string]bool
+
+func (can abilities) all(names ...string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return !can[name] })
+}
+
+// probes returns scenarios by the ability that they show. In a mix, every kind of node must have it.
+func probes(isMix bool) map[string]string {
+	cluster, nodes := "a cluster of 1 primary", []string{"A"}
+	if isMix {
+		cluster, nodes = "a cluster of 3 primaries with 1 replica each", []string{"A", "B", "C", "A1", "B1", "C1"}
+	}
+	scenario := func(tags string, steps ...string) string {
+		return fmt.Sprintf("Feature: A probe\n%s\nScenario: A probe\nGiven %s\nThen %s\n", tags, cluster,
+			strings.Join(steps, "\nAnd "))
+	}
+	answers := func(request string) (steps []string) {
+		for _, node := range nodes {
+			steps = append(steps, fmt.Sprintf("%q sent to node %s gives array []", request, node))
+		}
+		return steps
+	}
+	all := map[string]string{
+		canImport:     scenario("", answers("CLUSTER MIGRATION STATUS ALL")...),
+		canMoveAtOnce: scenario("", answers("CLUSTER GETSLOTMIGRATIONS")...),
+		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
+		canExpire: scenario("@since:7.0", `every node reports cluster_state "ok"`),
+	}
+	for _, o := range slices.Concat(options, appendOptions, []option{saveOption, syncOption, slowOption}) {
+		all[o.String()] = scenario("", o.step("every node"))
+	}
+	return all
+}
+
+// examine finds out what the target can do.
+func (s *search) examine(ctx context.Context) abilities {
+	can := abilities{}
+	for _, name := range []string{canKill, canStop, canRestart, canPause, canWipe, canProxy, canAppend, canConfigure,
+		canControl} {
+		can[name] = s.player.Lacks(name) == ""
+	}
+	var names, features []string
+	for name, feature := range probes(s.player.Target().Kind == "mix") {
+		names, features = append(names, name), append(features, feature)
+	}
+	for i, passed := range atOnce(features, func(feature string) bool {
+		played, err := s.playFeature(ctx, feature, false)
+		return err == nil && played.Result().Verdict == reports.Pass
+	}) {
+		can[names[i]] = passed
+	}
+	can[canMoveAtOnce] = can[canMoveAtOnce] || can[canImport]
+	return can
+}

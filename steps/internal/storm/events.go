@@ -1,0 +1,124 @@
+package storm
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// kind is a kind of event.
+type kind struct {
+	name, does string
+	class      class
+	weight     int // how often it is drawn, compared with others
+	twoShards  bool
+	replicas   int      // the least number that each primary must have
+	needs      []string // abilities
+	by         actor
+	write      func(s *script, e event)
+}
+
+// actor says who makes a change.
+type actor int
+
+const (
+	anybody actor = iota
+	operator
+	controller
+)
+
+// class says what else may happen during an event without taking away what the event demands.
+type class int
+
+const (
+	harmless class = iota // nobody has to wait for it
+	delay                 // it holds up replication or the bus
+	outage                // a primary is gone for a while, and the cluster has to serve again meanwhile
+	standoff              // a majority may be missing
+	move                  // it needs every primary
+	whole                 // it needs or affects every node
+)
+
+func (c class) goesWith(other class) bool {
+	low, high := min(c, other), max(c, other)
+	return high <= outage || high == standoff && low <= delay || high == move && low == harmless
+}
+
+var allRestart = &kind{name: "all-restart", does: "all nodes restart from their files", class: whole, weight: 1,
+	needs: []string{canRestart, saveOption.String()}, write: (*script).allRestart}
+
+var kinds = []*kind{
+	{name: "primary-fails", does: "a primary is killed, stopped, paused or cut off, and a replica has to take over",
+		class: outage, weight: 4, replicas: 1, needs: []string{canKill, canRestart}, write: (*script).primaryFails},
+	{name: "primary-restarts", does: "a primary restarts from its files, after a shutdown or without one",
+		class: outage, weight: 3, needs: []string{canRestart, saveOption.String()}, write: (*script).primaryRestarts},
+	allRestart,
+	{name: "replica-fails", does: "a replica is killed or stopped", class: harmless, weight: 1, replicas: 1,
+		needs: []string{canKill, canRestart}, write: (*script).replicaFails},
+	{name: "replica-lags", does: "a replica is paused or cut off, or its replication stalls", class: delay, weight: 1,
+		replicas: 1, needs: []string{canPause}, write: (*script).replicaLags},
+	{name: "replicas-fail", does: "all replicas of a primary are killed, so that another may migrate to it",
+		class: whole, weight: 1, replicas: 2, needs: []string{canKill, canRestart}, write: (*script).replicasFail},
+	{name: "replica-rejoins", does: "a replica loses its disk or is reset, is forgotten, and joins as a new node",
+		class: whole, weight: 1, replicas: 1, write: (*script).replicaRejoins},
+	{name: "replica-moves", does: "a replica follows the primary of another shard", class: delay, weight: 1,
+		twoShards: true, replicas: 1, write: (*script).replicaMoves},
+	{name: "snapshot", does: "a node saves a snapshot or rewrites its append-only file", class: harmless, weight: 1,
+		write: (*script).snapshot},
+	{name: "links-break", does: "the links between a primary and its replica break", class: delay, weight: 1,
+		replicas: 1, needs: []string{canProxy}, write: (*script).linksBreak},
+	{name: "slow-links", does: "the bus messages of a primary are late", class: delay, weight: 1,
+		needs: []string{canProxy}, write: (*script).slowLinks},
+	{name: "partition", does: "a shard is cut off, or two primaries from each other, one way or both", class: standoff,
+		weight: 1, twoShards: true, needs: []string{canProxy}, write: (*script).partition},
+	{name: "failover", does: "CLUSTER FAILOVER, also to a replica that lags", class: delay, weight: 3, replicas: 1,
+		by: operator, write: (*script).failover},
+	{name: "forced-failover", does: "CLUSTER FAILOVER FORCE or TAKEOVER", class: outage, weight: 2, replicas: 1,
+		by: operator, write: (*script).forcedFailover},
+	{name: "move", does: "slots move key by key", class: move, weight: 3, twoShards: true, by: operator,
+		write: (*script).move},
+	{name: "interrupted-move", does: "an end of a move is killed or fails over when a third of the keys have moved",
+		class: move, weight: 2, twoShards: true, replicas: 1, by: operator, write: (*script).interruptedMove},
+	{name: "atomic-move", does: "slots move atomically, in each way that the server has", class: move, weight: 4,
+		twoShards: true, needs: []string{canMoveAtOnce}, by: operator, write: (*script).atomicMove},
+	{name: "aborted-atomic-move", does: "a slow atomic move is cancelled, or loses its target", class: move,
+		weight: 1, twoShards: true, needs: []string{canMoveAtOnce, slowOption.String()}, by: operator,
+		write: (*script).abortedAtomicMove},
+	{name: "managed-failover", does: "the controller makes a replica the primary", class: move, weight: 4,
+		replicas: 1, by: controller, write: (*script).managedFailover},
+	{name: "managed-move", does: "the controller moves slots, and may be killed meanwhile", class: move, weight: 6,
+		twoShards: true, by: controller, write: (*script).managedMove},
+	{name: "interrupted-managed-move", does: "an end of the controller's move is killed while a slot is open",
+		class: move, weight: 6, twoShards: true, replicas: 1, needs: []string{canKill, canRestart}, by: controller,
+		write: (*script).interruptedManagedMove},
+}
+
+func (k *kind) isPossible(h *history, can abilities) bool {
+	return h.replicas >= k.replicas && can.all(k.needs...) &&
+		(k.by == anybody || (k.by == controller) == (h.controllers > 0))
+}
+
+// Kinds returns the name of each kind of event, and what happens in it.
+func Kinds() (all [][2]string) {
+	for _, k := range kinds {
+		all = append(all, [2]string{k.name, k.does})
+	}
+	return all
+}
+
+// kindsNamed returns the kinds with these names, or all if there are no names.
+func kindsNamed(names []string) ([]*kind, error) {
+	var named []*kind
+	var known []string
+	for _, k := range kinds {
+		if known = append(known, k.name); len(names) == 0 || slices.Contains(names, k.name) {
+			named = append(named, k)
+		}
+	}
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return nil, fmt.Errorf("there is no event %q; events are %s", name, strings.Join(known, ", "))
+		}
+	}
+	return named, nil
+}

@@ -1,0 +1,115 @@
+package storm
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
+)
+
+// outcome is what one run of a history means.
+type outcome struct {
+	script *script
+	played *record.Played // nil if the harness could not run it
+	// verdict is Inconclusive if the history could not go on, through no fault of the server.
+	verdict reports.Verdict
+	reason  string
+
+	// The rest is set for a failure.
+	cause   string // the same for failures that differ only in names and numbers
+	round   int    // in which it failed
+	crashed bool
+	// timeless says that no slowness of this machine explains it.
+	timeless bool
+}
+
+// counts reports whether the outcome is a failure that the server has to answer for.
+func (o *outcome) counts() bool {
+	return o.verdict == reports.Fail && (o.timeless || !o.played.Stalled)
+}
+
+// wrongData matches what an audit expects of the keys. The audit goes by the failovers that it has seen, whatever has
+// caused them.
+var wrongData = regexp.MustCompile(
+	`^(every acknowledged write|no value|no write|acknowledged writes in|the expiry|both writes)`)
+
+// excusedByController matches the warning with which an operation fails by design (docs/control.md).
+var excusedByController = regexp.MustCompile(`may have come back`)
+
+// judge decides what a run means.
+func judge(s *script, played *record.Played) *outcome {
+	result := played.Result()
+	o := &outcome{script: s, played: played, verdict: result.Verdict, reason: result.Reason, round: s.rounds}
+	at := slices.IndexFunc(result.Steps, func(step reports.Step) bool { return step.Error != "" })
+	if at >= 0 {
+		o.round = max(1, s.lines[at].round)
+	}
+	for _, node := range result.Nodes {
+		if line := cluster.CrashIn(node.Log); line != "" && o.verdict != reports.NotRun {
+			o.verdict, o.crashed, o.timeless, o.cause = reports.Fail, true, true, "a node crashes"
+			o.reason = "node " + node.Name + " crashed: " + strings.TrimSpace(line)
+			return o
+		}
+	}
+	if o.verdict != reports.Fail {
+		return o
+	}
+	expected := text.FirstLine(result.Reason) // of an invariant, or of a cluster that does not form
+	if result.Failure != nil && len(result.Failure.Expected) > 0 {
+		expected = result.Failure.Expected[0]
+	}
+	o.cause, o.timeless = generalized(expected), wrongData.MatchString(expected)
+	if at < 0 {
+		return o
+	}
+	l := s.lines[at]
+	if l.role != demand {
+		o.cause = generalized(l.text) + ": " + o.cause
+	}
+	if l.role == premise || l.role == action && hadFailover(played, s, at) ||
+		excusedByController.MatchString(o.reason) {
+		o.verdict = reports.Inconclusive
+	}
+	o.reason = l.text + ": " + o.reason
+	return o
+}
+
+// hadFailover reports whether an automatic failover has changed the roles in the round of a step.
+func hadFailover(played *record.Played, s *script, step int) bool {
+	first := slices.IndexFunc(s.lines, func(l line) bool { return l.round == s.lines[step].round })
+	began := stepTimes(played.Result())[max(0, first-1)] // the audit before it, which follows the recovery
+	return slices.ContainsFunc(played.Observed,
+		func(o record.Observation) bool { return o.State == record.AutomaticFailover && o.At.After(began) })
+}
+
+// particulars matches ids, quoted keys, lists of nodes, and numbers.
+var particulars = regexp.MustCompile(`\b[0-9a-f]{40}\b|"\{[^"]*"|\b[A-Z]\d?\b(, [A-Z]\d?\b)*|\d+([-.:]\d+)*`)
+
+func generalized(message string) string {
+	const longest = 120
+	return text.OneLine(particulars.ReplaceAllString(message, "…"), longest)
+}
+
+// knownFaults has the reasons by which a storm shows faults of released servers, each with the scenario for which
+// features/profiles.yaml lists the fault.
+var knownFaults = []struct {
+	reason   *regexp.Regexp
+	scenario string
+}{
+	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21"},
+	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7"},
+}
+
+// knownFault returns the fault of the target's release that explains a failure, or nil.
+func knownFault(p Player, o *outcome) *Known {
+	for _, known := range knownFaults {
+		if fault := p.KnownFault(known.scenario); fault != nil && known.reason.MatchString(o.reason) {
+			return &Known{Fault: fault.Reason, Source: fault.Link, Scenario: known.scenario}
+		}
+	}
+	return nil
+}

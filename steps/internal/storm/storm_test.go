@@ -1,0 +1,184 @@
+package storm
+
+import (
+	"bytes"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
+)
+
+// fakePlayer has every ability, and decides by the text of a scenario at which step it fails.
+type fakePlayer struct {
+	// fails returns the text of the step that fails, or "", and whether the machine stalled meanwhile.
+	fails    func(feature string) (step string, stalled bool)
+	expected string
+	known    bool
+	lacks    []string
+	idle     bool // no state is reached
+
+	mutex sync.Mutex
+}
+
+func (p *fakePlayer) Target() reports.Target { return reports.Target{Name: "fake", Joined: true} }
+
+func (p *fakePlayer) Lacks(ability string) string {
+	if slices.Contains(p.lacks, ability) {
+		return "the target has no " + ability
+	}
+	return ""
+}
+
+func (p *fakePlayer) KnownFault(string) *reports.Declared {
+	if p.known {
+		return &reports.Declared{Reason: "it is old"}
+	}
+	return nil
+}
+
+var stepLine = regexp.MustCompile(`(?m)^ *(?:Given|When|Then|And) (.*)$`)
+
+func (p *fakePlayer) Play(_ context.Context, feature string, _ bool) (*record.Played, error) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	played, result, failing := &record.Played{}, reports.Result{Verdict: reports.Pass}, ""
+	if p.fails != nil && !strings.Contains(feature, "A probe") {
+		failing, played.Stalled = p.fails(feature)
+	}
+	for _, m := range stepLine.FindAllStringSubmatch(feature, -1) {
+		result.Steps = append(result.Steps, reports.Step{Text: m[1], Verdict: reports.Pass})
+	}
+	for i, step := range slices.Backward(result.Steps) {
+		if failing != "" && strings.Contains(step.Text, failing) {
+			result.Verdict, result.Reason = reports.Fail, "expected "+p.expected+", got <b>less</b>"
+			result.Failure, result.Steps[i].Error = &reports.Failure{Expected: []string{p.expected}}, result.Reason
+			break
+		}
+	}
+	if !p.idle {
+		played.Observed = []record.Observation{{State: record.SlotMoved}}
+	}
+	played.Report = &reports.Report{Results: []reports.Result{result}}
+	return played, nil
+}
+
+func searchWith(t *testing.T, p *fakePlayer, histories int) *Summary {
+	t.Helper()
+	s, err := Search(t.Context(), p, Options{Seed: 1, First: 1, Last: histories, Parallel: 1, ShrinkFor: time.Hour,
+		Ended: func(*Summary, *Run) {}, Changed: func(*Summary, *Finding) {}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestShrinksToWhatMatters(t *testing.T) {
+	importThenRestart := regexp.MustCompile(`(?s)append-only.*MIGRATION IMPORT.*every node is restarted`)
+	s := searchWith(t, &fakePlayer{expected: "every acknowledged write", fails: func(feature string) (string, bool) {
+		if importThenRestart.MatchString(feature) {
+			return "an audit", true // a stall does not excuse a loss
+		}
+		return "", false
+	}}, 60)
+	if code, _ := s.Verdict(); code != reports.ExitUnexpected || len(s.Findings) != 1 {
+		t.Fatalf("exit code %d with %d findings", code, len(s.Findings))
+	}
+	f := s.Findings[0]
+	if f.Title != "atomic-move, then all-restart" || f.Steps != 9 || f.Failures != finalTries || len(f.Histories) < 2 ||
+		!strings.Contains(f.Feature(), "Given a cluster of 3 primaries\n    And audited clients write to 1 key in") {
+		t.Errorf("the finding is %+v:\n%s", f, f.Feature())
+	}
+	var page bytes.Buffer
+	if err := s.WritePage(&page); err != nil || !strings.Contains(page.String(), "got &lt;b&gt;less") ||
+		!strings.Contains(page.String(), `class="lane primary"`) {
+		t.Errorf("the page lacks the escaped reason or the timeline: %v", err)
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	const recovery = "the cluster recovers"
+	always := func(step string, stalled bool) func(string) (string, bool) {
+		return func(string) (string, bool) { return step, stalled }
+	}
+	once := func(stalled bool) func(string) (string, bool) {
+		step := recovery
+		return func(string) (failing string, _ bool) {
+			failing, step = step, ""
+			return failing, stalled
+		}
+	}
+	for name, c := range map[string]struct {
+		player *fakePlayer
+		code   int
+		status Status
+	}{
+		"all pass":                 {&fakePlayer{}, reports.ExitExpected, ""},
+		"no state is reached":      {&fakePlayer{idle: true}, reports.ExitInconclusive, ""},
+		"it always fails":          {&fakePlayer{fails: always(recovery, false)}, reports.ExitUnexpected, Confirmed},
+		"it fails once":            {&fakePlayer{fails: once(false)}, reports.ExitInconclusive, Unconfirmed},
+		"it fails once in a stall": {&fakePlayer{fails: once(true)}, reports.ExitExpected, Dismissed},
+		"the machine always stalls": {&fakePlayer{fails: always(recovery, true)}, reports.ExitInconclusive,
+			Unconfirmed},
+		"one event always fails in a stall": {&fakePlayer{fails: always("the interrupted move", true)},
+			reports.ExitUnexpected, Confirmed},
+		"a premise fails": {&fakePlayer{fails: always("the atomic move is cancelled", false)}, reports.ExitExpected,
+			""},
+		"a known fault": {&fakePlayer{fails: once(false), expected: "no replica of a replica", known: true},
+			reports.ExitExpected, KnownFault},
+		"the same in another server": {&fakePlayer{fails: always(recovery, false), expected: "no replica of a replica"},
+			reports.ExitUnexpected, Confirmed},
+	} {
+		s := searchWith(t, c.player, 30)
+		var status Status
+		if len(s.Findings) > 0 {
+			status = s.Findings[0].Status
+		}
+		if code, reason := s.Verdict(); code != c.code || status != c.status || len(s.Findings) > 1 {
+			t.Errorf("%s: exit code %d (%s) and %d findings, the first %q", name, code, reason, len(s.Findings), status)
+		}
+	}
+}
+
+func TestDrawsOnlyWhatTheTargetCan(t *testing.T) {
+	for _, lacks := range [][]string{{canProxy}, {canKill, canAppend}, {canRestart, canStop}, {canPause, canWipe}} {
+		words := map[string]string{canProxy: "cut off|stalled|frames|breaks", canKill: "is killed|are killed",
+			canRestart: "is restarted", canPause: "is paused"}[lacks[0]]
+		forbidden := regexp.MustCompile(words + "|@needs:(" + strings.Join(lacks, "|") + ")")
+		s := searchWith(t, &fakePlayer{lacks: lacks, fails: func(feature string) (string, bool) {
+			if found := forbidden.FindString(feature); found != "" {
+				t.Errorf("without %v, a history has %q:\n%s", lacks, found, feature)
+			}
+			return "", false
+		}}, 100)
+		if len(s.Runs) != 100 || len(s.LeftOut) == 0 {
+			t.Errorf("without %v, %d histories ran, and %v was left out", lacks, len(s.Runs), s.LeftOut)
+		}
+	}
+}
+
+func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
+	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
+	drawn := map[string]bool{}
+	for number := range 200 {
+		text := func(seed uint64) string {
+			s := write(draw(seed, number, can, number%2 == 0, kinds), can)
+			for _, e := range slices.Concat(s.history.rounds...) {
+				drawn[e.kind.name] = true
+			}
+			s.name = ""
+			return s.feature("")
+		}
+		if one, again, other := text(1), text(1), text(2); one != again || one == other {
+			t.Fatalf("seeds 1, 1 and 2 give\n%s\n%s\n%s", one, again, other)
+		}
+	}
+	if len(drawn) != len(kinds) {
+		t.Errorf("of %d kinds of events, only these were drawn: %v", len(kinds), drawn)
+	}
+}
