@@ -12,7 +12,7 @@ $(error there is no go on your PATH, or it is too old: install Go 1.26 or newer 
 endif
 endif
 
-.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers bench-smoke benchcmp speed test test-all pages dist race cover lint histories soak fuzz bin linux image bench-image control-image clean tools
+.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers bench-smoke benchcmp speed test test-all pages dist race cover lint histories storm soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
 CONCURRENT = . $(NODES) ./steps/... ./compose/... ./bench/... ./reports/...
@@ -96,6 +96,9 @@ lint: ## run gofmt, go vet, staticcheck, go mod tidy
 
 histories: ## test a hundred thousand random sequences of kills, power failures, full disks and restarts of a node (a few minutes)
 	$(GO) test ./reference/server -run 'TestHistories$$' -histories 100000 -timeout 0
+
+storm: bin ## search for faults with random histories and a fresh seed, for STORM (default 30m) (docs/storm.md)
+	bin/clusterspec storm --out $(OUT)/storm --for $(or $(STORM),30m) --seed $$(date +%s) $(or $(TARGETS),--target reference) $(ARGS)
 
 soak: ## run an application on a cluster whose nodes are killed, restarted and replaced, for SOAK (default 10m)
 	$(GO) test ./reference/soak -run TestApplication -v -soak $(or $(SOAK),10m) -timeout 0
