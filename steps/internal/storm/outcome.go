@@ -32,6 +32,8 @@ func (o *outcome) counts() bool {
 	return o.verdict == reports.Fail && (o.timeless || !o.played.Stalled)
 }
 
+func (o *outcome) fails(cause string) bool { return o.verdict == reports.Fail && o.cause == cause }
+
 // wrongData matches what an audit expects of the keys. The audit goes by the failovers that it has seen, whatever has
 // caused them.
 var wrongData = regexp.MustCompile(

@@ -183,7 +183,7 @@ func (s *search) repeat(ctx context.Context, f *Finding, script *script, failed 
 			if o.verdict != reports.NotRun {
 				f.Tries++
 			}
-			if o.verdict == reports.Fail && o.cause == f.Cause {
+			if o.fails(f.Cause) {
 				f.Failures++
 				f.witness(o)
 				f.evidence(o)

@@ -7,7 +7,7 @@ import (
 )
 
 // shrink looks for smaller histories that fail for the same cause, until it finds none or ctx ends. The smallest
-// candidates are tried first, several at once.
+// candidates are tried first, several at once. The finding is confirmed, so a stall no longer excuses a failure.
 func (s *search) shrink(ctx context.Context, failed *outcome, smaller func(*outcome)) {
 	tried := map[string]bool{}
 	for {
@@ -18,7 +18,7 @@ func (s *search) shrink(ctx context.Context, failed *outcome, smaller func(*outc
 		}
 		candidates = candidates[:min(len(candidates), s.Parallel)]
 		outcomes := atOnce(candidates, func(c *script) *outcome { return s.play(ctx, c, false) })
-		found := slices.IndexFunc(outcomes, func(o *outcome) bool { return o.counts() && o.cause == failed.cause })
+		found := slices.IndexFunc(outcomes, func(o *outcome) bool { return o.fails(failed.cause) })
 		for _, c := range candidates {
 			tried[c.feature("")] = true
 		}

@@ -138,6 +138,9 @@ func TestVerdicts(t *testing.T) {
 		var status Status
 		if len(s.Findings) > 0 {
 			status = s.Findings[0].Status
+			if f := s.Findings[0]; status == Confirmed && strings.Contains(f.Title, "then") {
+				t.Errorf("%s: the finding was not shrunk: %s", name, f.Title)
+			}
 		}
 		if code, reason := s.Verdict(); code != c.code || status != c.status || len(s.Findings) > 1 {
 			t.Errorf("%s: exit code %d (%s) and %d findings, the first %q", name, code, reason, len(s.Findings), status)
