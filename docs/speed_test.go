@@ -24,7 +24,8 @@ const speedBegins = "<!-- made from the published benchmark by go test ./docs -r
 
 // TestSpeed checks that the tables in README.md and speed.md match the published benchmarks.
 func TestSpeed(t *testing.T) {
-	peers, whole, atomic := published(t, publishedPeers), published(t, publishedBenchmark), published(t, publishedAtomic)
+	peers, whole := published(t, publishedPeers), published(t, publishedBenchmark)
+	atomic := published(t, publishedAtomic)
 	short := head("requests per second", "one at a time", "pipeline of 16", "pipeline of 100")
 	closed := head("", "pipeline", "fastest peer", "requests per second", "processor time per request", "p99")
 	open := head("", "requests per second", "p50", "p99", "processor time per request")

@@ -58,12 +58,13 @@ func TestQueueing(t *testing.T) {
 	for stat, stalled := range map[string]bool{
 		processors + "procs_running 180\n": true, processors + "procs_running 14\n": false, "": false,
 	} {
-		s := stalls{limit: DefaultNodeTimeout / harmfulLateness, lateness: func() time.Duration { return queueing(stat) }}
+		late := queueing(stat)
+		s := stalls{limit: DefaultNodeTimeout / harmfulLateness, lateness: func() time.Duration { return late }}
 		for range slowMeasurements {
 			s.measure()
 		}
-		if s.since(time.Time{}) != stalled || (queueing(stat) > DefaultNodeTimeout/harmlessLateness) != stalled {
-			t.Errorf("%q: threads wait for %v, and the machine has stalled: %v", stat, queueing(stat), !stalled)
+		if s.since(time.Time{}) != stalled || (late > DefaultNodeTimeout/harmlessLateness) != stalled {
+			t.Errorf("%q: threads wait for %v, and the machine has stalled: %v", stat, late, !stalled)
 		}
 	}
 }
