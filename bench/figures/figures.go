@@ -266,6 +266,9 @@ func (g group) play(
 			if found[i], err = subjects[i].trial(ctx); ctx.Err() != nil {
 				return rounds, nil
 			}
+			if cannot := (*unsupportedError)(nil); errors.As(err, &cannot) {
+				err, subjects[i] = subjects[i].close(), &unsupportedTarget{cannot}
+			}
 			if err != nil {
 				return rounds, fmt.Errorf("%s: %w", subjects[i].name(), err)
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -90,6 +91,18 @@ func TestUnsupportedFigures(t *testing.T) {
 			p[2].Missing != "it has no such thing" {
 			t.Errorf("%+v", p)
 		}
+	}
+}
+
+// A server that cannot do its part has no peak figures, and does not end the benchmark.
+func TestPeakOfAServerThatLacksSomething(t *testing.T) {
+	o := Options{Targets: []string{"exec:redis-server {options} --rename-command SET PUT"}}
+	found, err := peak.measure(t.Context(), o)
+	if err != nil || len(found) != len(peak.figures) {
+		t.Fatalf("%v, %d figures", err, len(found))
+	}
+	if why := found[0].Parties[0].Missing; !strings.Contains(why, "a full sync: SET failed") {
+		t.Errorf("the reason is %q", why)
 	}
 }
 

@@ -59,18 +59,19 @@ func openPeak(ctx context.Context, spec string) (subject, error) {
 func (p *peakTrial) name() string { return p.named }
 func (p *peakTrial) close() error { return nil }
 
+// trial does not end the benchmark if it fails, since a server may have no replicas or no files.
 func (p *peakTrial) trial(ctx context.Context) ([]float64, error) {
 	primary, replica, err := p.sync(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("a full sync: %w", err)
+		return nil, &unsupportedError{p.named, "a full sync: " + err.Error()}
 	}
 	rdb, err := p.restart(ctx, false)
 	if err != nil {
-		return nil, fmt.Errorf("loading the RDB file: %w", err)
+		return nil, &unsupportedError{p.named, "loading the RDB file: " + err.Error()}
 	}
 	aof, err := p.restart(ctx, true)
 	if err != nil {
-		return nil, fmt.Errorf("loading the append-only file: %w", err)
+		return nil, &unsupportedError{p.named, "loading the append-only file: " + err.Error()}
 	}
 	return []float64{primary.bytes, replica.bytes, rdb.bytes, aof.bytes, replica.nanos, rdb.nanos, aof.nanos}, nil
 }
@@ -89,8 +90,8 @@ func (p *peakTrial) sync(ctx context.Context) (primary, replica cost, err error)
 	if err != nil {
 		return primary, replica, err
 	}
-	replica, err = loadingCost(ctx, s, 1, func() error { return rig.Do(ctx, s.Addrs[1], "CLUSTER", "REPLICATE", id) })
-	if err != nil {
+	replicate := func() error { return rig.Do(ctx, s.Addrs[1], "CLUSTER", "REPLICATE", id) }
+	if replica, err = loadingCost(ctx, s, 1, peakKeys, replicate); err != nil {
 		return primary, replica, err
 	}
 	bytes, err := rig.Peak(s.PID(0))
@@ -121,26 +122,31 @@ func (p *peakTrial) restart(ctx context.Context, appendOnly bool) (_ cost, err e
 	if err := node.Stop(ctx); err != nil {
 		return cost{}, err
 	}
-	return loadingCost(ctx, s, 0, func() error { return node.Restart(ctx) })
+	return loadingCost(ctx, s, 0, 0, func() error { return node.Restart(ctx) })
 }
 
-// loadingCost lets a node begin to load the keys, and waits until it has them all.
-func loadingCost(ctx context.Context, s *rig.Server, node int, begin func() error) (cost, error) {
+// loadingCost lets a node begin to load the keys. It has ended when the node counts at least so many.
+func loadingCost(ctx context.Context, s *rig.Server, node int, least int64, begin func() error) (cost, error) {
 	ctx, cancel := context.WithTimeout(ctx, peakLimit)
 	defer cancel()
 	began := time.Now()
 	if err := begin(); err != nil {
 		return cost{}, err
 	}
+	var keys int64
 	err := rig.Poll(ctx, func(ctx context.Context) error {
-		keys, err := target.Ask(ctx, s.Addrs[node], "DBSIZE")
-		if n, _ := keys.Int(); err == nil && n != peakKeys {
-			err = fmt.Errorf("DBSIZE is %s, not %d", keys.Brief(), peakKeys)
+		reply, err := target.Ask(ctx, s.Addrs[node], "DBSIZE")
+		n, isCount := reply.Int()
+		if keys = n; err == nil && (!isCount || n < least) {
+			err = fmt.Errorf("DBSIZE is %s", reply.Brief())
 		}
 		return err
 	})
 	if err != nil {
 		return cost{}, err
+	}
+	if keys != peakKeys {
+		return cost{}, fmt.Errorf("it has %d keys of %d", keys, peakKeys)
 	}
 	took := time.Since(began)
 	bytes, err := rig.Peak(s.PID(node))
