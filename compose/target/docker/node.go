@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/containerd/errdefs"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/api/types/network"
@@ -329,7 +330,8 @@ func (n *Node) signal(ctx context.Context, signal string) error {
 		_, err := n.client().ContainerKill(ctx, n.id(), client.ContainerKillOptions{Signal: signal})
 		return err
 	})
-	if err != nil {
+	// A conflict means that it has just ended by itself, as after SHUTDOWN.
+	if hasEnded := errdefs.IsConflict(err) && !n.isFrozen; err != nil && !hasEnded {
 		return err
 	}
 	return n.awaitEnd(ctx)
