@@ -30,7 +30,17 @@ func nodeStories(t *testing.T) {
 		story{name: "a primary is down", cause: pause(1), want: "slots-down", says: "gives up the writes",
 			byHand: resume},
 		story{name: "no majority confirms a failure", want: "state-fail node-suspected node-suspected", byHand: resume,
-			cause: func() { c.accept("slots-down", "replica-behind", "bus-link-down"); pause(1, 2)() }},
+			cause: func() {
+				c.accept("slots-down", "replica-behind", "bus-link-down")
+				// A report that is left from the last story would make a majority.
+				for i := range c.ids {
+					c.until("no failure is reported", func() bool {
+						reports, _ := c.do(i, "CLUSTER", "COUNT-FAILURE-REPORTS", c.ids[1]).Int()
+						return reports == 0
+					})
+				}
+				pause(1, 2)()
+			}},
 		story{name: "one node has forgotten another", want: "nodes-disagree", typed: true,
 			cause: func() {
 				for i := range 5 { // newer servers tell each other, and then know it no more
