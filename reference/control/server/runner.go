@@ -23,6 +23,8 @@ type runner struct {
 	mu      sync.Mutex
 	running map[string]bool // by operation id
 	all     sync.WaitGroup
+
+	whileLeading sync.Map // see ignoreSuccessor
 }
 
 func newRunner(a *agreement, n *nodes, defect work.Defect) *runner {
@@ -77,7 +79,6 @@ func (r *runner) take(ctx context.Context, op *journal.Operation) {
 
 // follow carries out the steps of a course, and stops when this controller may no longer act.
 func (r *runner) follow(ctx context.Context, id string, course work.Course) {
-	last := r.agreement.operation(id)
 	for step := range course {
 		if ctx.Err() != nil || !r.agreement.leads() && r.defect != work.ActAfterLease {
 			return
@@ -86,12 +87,20 @@ func (r *runner) follow(ctx context.Context, id string, course work.Course) {
 		step.Err = r.do(ctx, id, step)
 		step.Now = time.Now()
 		step.Took = step.Now.Sub(begin)
-		if late := r.defect == work.ActAfterLease && !r.agreement.leads(); late {
-			step.Operation, step.Err = last, nil
-		} else {
-			step.Operation = r.agreement.operation(id)
-			last = step.Operation
+		step.Operation = r.agreement.operation(id)
+		if r.defect == work.ActAfterLease {
+			r.ignoreSuccessor(id, step)
 		}
+	}
+}
+
+// ignoreSuccessor implements the defect ActAfterLease: all courses of an operation go on with what was known of it
+// while this controller led.
+func (r *runner) ignoreSuccessor(id string, step *work.Step) {
+	if r.agreement.leads() {
+		r.whileLeading.Store(id, step.Operation)
+	} else if last, known := r.whileLeading.Load(id); known {
+		step.Operation = last.(*journal.Operation)
 	}
 }
 
