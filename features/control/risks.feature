@@ -92,6 +92,6 @@ Feature: A controller looks at the risks of an operation before it starts
         | GET hello | bulk "one"  |
 
       Examples:
-        | how        | rate |
-        | key by key | 1000 |
-        | as a whole | 0    |
+        | how            | rate |
+        | at a set speed | 1000 |
+        | at full speed  | 0    |

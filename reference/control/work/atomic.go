@@ -55,6 +55,11 @@ func (w *worker) atomicSupport(from, to *topology.Member) (*atomicCommands, erro
 		len(from.Migrating)+len(from.Importing)+len(to.Migrating)+len(to.Importing) > 0 {
 		return nil, nil
 	}
+	// Valkey 9.1 applies the writes that follow a snapshot to the last database of the snapshot.
+	databases, err := w.databases(from)
+	if err != nil || slices.ContainsFunc(databases, func(number int) bool { return number != 0 }) {
+		return nil, err
+	}
 	var questions [][]string
 	for _, d := range atomicFamilies {
 		questions = append(questions, d.list)
