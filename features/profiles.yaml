@@ -473,6 +473,13 @@
       because: Since 8.0 only the claims of primaries are compared with what a node knows
       source: https://github.com/valkey-io/valkey/pull/754
       otherwise: true
+    - &returning
+      ids: [failure/writes/17]
+      because: >-
+        A primary that restarts with an importing slot takes the slot, with a new config epoch, as soon as the source
+        does not claim it, although its successor owns it
+      source: https://github.com/valkey-io/valkey/pull/445
+      fault: In Valkey 8.0 to 9.1, a target that failed during an import can return with its old keys, and replace its successor
     - &claimed
       ids: [bus/claims/16]
       because: Since 8.0 a node accepts a claim with a greater epoch even to a slot that it is importing
@@ -523,6 +530,7 @@
         'array [bulk "pmessage", bulk "__keyspace@0__:*", bulk "__keyspace@0__:hello", bulk "del"]': array [bulk "pmessage", bulk "__keyspace@0__:*", bulk "__keyspace@0__:hello", bulk "expired"]
     - *otherslot
     - *othershard
+    - *returning
 - profile: valkey-9
   server: valkey
   version: "9.0"
@@ -536,6 +544,11 @@
       source: https://github.com/valkey-io/valkey/pull/3156
       absent: true
       until: "9.1"
+    - ids: [atomic/changes/7]
+      because: >-
+        The source assumes that the target has database 0 selected after the snapshot, but it has the last one with keys
+      source: https://github.com/valkey-io/valkey/pull/1949
+      fault: Valkey 9.0 and 9.1 put writes made during an atomic migration into the wrong database
     - ids: [migration/replaced/4]
       because: TRIMSLOTS is a command of the atomic migration of Redis, and Valkey does not have it
       source: https://github.com/redis/redis/pull/14414

@@ -48,6 +48,7 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		cluster.AtomicMoves: cluster.AtomicMissing,
 		replicateNoOne:      replicateNoOneMissing,
 		databases:           databasesMissing,
+		twoDatabases:        databasesMissing,
 		clusterScan:         commandMissing(clusterScan),
 		hexpire:             commandMissing(hexpire),
 	}
@@ -222,10 +223,11 @@ const (
 	clusterScan    = "clusterscan"
 	hexpire        = "hexpire"
 	databases      = "databases"
+	twoDatabases   = "two-databases"
 )
 
 var abilitySince = map[string]string{cluster.AtomicMoves: cluster.AtomicSince, replicateNoOne: "Valkey 9.0",
-	clusterScan: "Valkey 9.1", databases: "Valkey 9.0",
+	clusterScan: "Valkey 9.1", databases: "Valkey 9.0", twoDatabases: "Valkey 9.0",
 	hexpire: "7.4"}
 
 // replicateNoOneMissing looks at the arity of CLUSTER REPLICATE, since the command itself would change a replica.

@@ -138,6 +138,20 @@ Feature: Atomic migration of whole slots
       Then within 10 node timeouts node A says that the atomic move has succeeded
       And "MGET {hello}1 {hello}2 {hello}3" sent to node B gives array [bulk "1", bulk "1", bulk "0"]
 
+    @id:atomic/changes/7 @must @needs:atomic-moves @needs:two-databases
+    Scenario: An atomic migration with keys in two databases is refused, or keeps each write in its database
+      Given a cluster of 3 primaries
+      And a client sends to node A:
+        | command       | reply       |
+        | SELECT 1      | simple "OK" |
+        | SET hello one | simple "OK" |
+        | SELECT 0      | simple "OK" |
+      And "rdb-key-save-delay" is set to "3000000" on node A
+      When a client sends "CLUSTER MIGRATESLOTS SLOTSRANGE 866 866 NODE <B.id>" to node A
+      Then for 1 node timeout every node reports cluster_state "ok"
+      When a cluster client writes 5 keys of slots 866-866
+      Then for 3 node timeouts a cluster client reads every one of the keys back
+
     @id:atomic/changes/4 @must @needs:atomic-moves
     Scenario: A key that expires during an atomic migration does not exist at the target
       Given a cluster of 3 primaries

@@ -42,6 +42,21 @@ Feature: Acknowledged writes
       Then the cluster recovers, and nodes A1, B, C are made its primaries
       And an audit finds every write, except those that the protocol allows to be lost
 
+    @id:failure/writes/17 @must @since:7.0 @needs:kill @needs:restart @needs:proxy @cmd:cluster-setslot
+    Scenario: A target that was replaced while it imported a slot takes nothing back when it returns
+      Given a cluster of 3 primaries with 1 replica each
+      And audited clients write to 8 keys in each of the slots 0, 5461
+      And slot 0 is migrating from node A to node B
+      When node B is killed
+      Then within 20 node timeouts every running node lists B1 as a primary
+      When the interrupted move of slot 0 to the shard of node B1 is completed
+      And node B is cut off from nodes A1, B1, C, C1
+      And node B is restarted
+      Then for 1 node timeout node A names B1 as the owner of slot 0
+      When all network faults are removed
+      Then the cluster recovers, and nodes A, B1, C are made its primaries
+      And an audit finds every write, except those that the protocol allows to be lost
+
   Rule: Without a failover, no acknowledged write is lost
 
     @id:failure/writes/2 @must @core @needs:pause

@@ -39,5 +39,6 @@ var abilityMeanings = map[string]string{
 	"restart":          "nodes can be started again, with their files",
 	"stop":             "nodes can be shut down",
 	"tls":              "nodes start with certificates and a password; the scenario gets such a cluster",
+	"two-databases":    "nodes start with `cluster-databases 2`",
 	"wipe":             "the files of a node can be deleted",
 }

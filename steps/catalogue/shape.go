@@ -29,6 +29,7 @@ type Demands struct {
 
 	BusElsewhere bool // the bus port is not the client port plus 10000
 	AppendOnly   bool // the nodes are started with an append-only file, and load it when they restart
+	TwoDatabases bool // the nodes are started with the databases 0 and 1
 	Managed      bool // no other scenario has left users, functions or options, for which a controller would refuse
 }
 
@@ -41,8 +42,17 @@ func demandsOf(needs []string) Demands {
 
 		BusElsewhere: slices.Contains(needs, "bus-port"),
 		AppendOnly:   slices.Contains(needs, "append-only"),
+		TwoDatabases: slices.Contains(needs, "two-databases"),
 		Managed:      slices.Contains(needs, "controller"),
 	}
+}
+
+// Databases returns how many databases the scenario uses.
+func (d Demands) Databases() int {
+	if d.TwoDatabases {
+		return 2
+	}
+	return 1
 }
 
 // Steps that start a cluster. The option after "where" is set later and is not part of the shape.

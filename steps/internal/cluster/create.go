@@ -67,6 +67,9 @@ func (p *Pool) start(ctx context.Context, s catalogue.Shape) (target.Cluster, er
 	if s.AppendOnly {
 		topology.Options = MergeOptions(topology.Options, AppendOnly)
 	}
+	if s.TwoDatabases {
+		topology.Options["cluster-databases"] = "2"
+	}
 	if !s.Proxied {
 		return StartNodes(ctx, p.securedTarget(ctx), topology)
 	}

@@ -38,12 +38,16 @@ const (
 	canConfigure  = "config"
 	canControl    = "controller"
 	canMoveAtOnce = "atomic-moves"
+	canSelect     = "two-databases"
 )
 
 // Abilities that no tag names. Options are abilities too, by their text.
 const (
 	canImport = "CLUSTER MIGRATION IMPORT"
 	canExpire = "absolute expiry times"
+	canScript = "scripts"
+	// The reference refuses this.
+	canMoveDatabases = "atomic moves with keys in two databases"
 )
 
 // abilities has what a target can do.
@@ -63,21 +67,26 @@ func probes(isMix bool) map[string]string {
 		return fmt.Sprintf("Feature: A probe\n%s\nScenario: A probe\nGiven %s\nThen %s\n", tags, cluster,
 			strings.Join(steps, "\nAnd "))
 	}
-	answers := func(request string) (steps []string) {
+	answers := func(request, reply string) (steps []string) {
 		for _, node := range nodes {
-			steps = append(steps, fmt.Sprintf("%q sent to node %s gives array []", request, node))
+			steps = append(steps, fmt.Sprintf("%q sent to node %s gives %s", request, node, reply))
 		}
 		return steps
 	}
 	all := map[string]string{
-		canImport:     scenario("", answers("CLUSTER MIGRATION STATUS ALL")...),
-		canMoveAtOnce: scenario("", answers("CLUSTER GETSLOTMIGRATIONS")...),
+		canImport:     scenario("", answers("CLUSTER MIGRATION STATUS ALL", "array []")...),
+		canMoveAtOnce: scenario("", answers("CLUSTER GETSLOTMIGRATIONS", "array []")...),
+		canSelect:     scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
+		canScript:     scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
 		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
 		canExpire: scenario("@since:7.0", `every node reports cluster_state "ok"`),
 	}
 	for _, o := range slices.Concat(options, appendOptions, []option{saveOption, syncOption, slowOption}) {
 		all[o.String()] = scenario("", o.step("every node"))
 	}
+	cluster = "a cluster of 3 primaries"
+	all[canMoveDatabases] = scenario("@needs:"+canSelect+" @needs:"+canMoveAtOnce,
+		"audited clients write to 1 key in each of the slots 0", "slots 0-0 are moved atomically from node A to node B")
 	return all
 }
 

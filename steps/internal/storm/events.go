@@ -79,6 +79,8 @@ var kinds = []*kind{
 		write: (*script).move},
 	{name: "interrupted-move", does: "an end of a move is killed or fails over when a third of the keys have moved",
 		class: move, weight: 2, twoShards: true, replicas: 1, by: operator, write: (*script).interruptedMove},
+	{name: "primary-joins", does: "a new primary joins, gets a slot, gives it back and leaves", class: whole,
+		weight: 1, twoShards: true, replicas: 1, by: operator, write: (*script).primaryJoins},
 	{name: "atomic-move", does: "slots move atomically, in each way that the server has", class: move, weight: 4,
 		twoShards: true, needs: []string{canMoveAtOnce}, by: operator, write: (*script).atomicMove},
 	{name: "aborted-atomic-move", does: "a slow atomic move is cancelled, or loses its target", class: move,
@@ -94,6 +96,9 @@ var kinds = []*kind{
 }
 
 func (k *kind) isPossible(h *history, can abilities) bool {
+	if h.twoDatabases && slices.Contains(k.needs, canMoveAtOnce) && !can[canMoveDatabases] {
+		return false
+	}
 	return h.replicas >= k.replicas && can.all(k.needs...) &&
 		(k.by == anybody || (k.by == controller) == (h.controllers > 0))
 }

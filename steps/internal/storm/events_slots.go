@@ -62,6 +62,9 @@ func (s *script) interruptedMove(e event) {
 	victim := event{shard: pick(e, "end", t.from, t.to), chance: e.chance}
 	if replica := s.replica(victim); s.can.all(canKill, canRestart) && e.number("planned", 3) > 0 {
 		s.fail(s.primary[victim.shard], killed)
+		if s.replicas == 1 && victim.shard == t.to {
+			s.undo("within %d node timeouts every node lists %s as a replica of %s", patience, t.target, replica)
+		}
 		s.demandFailover(victim.shard, replica)
 	} else {
 		s.do(`a client sends "CLUSTER FAILOVER" to node %s`, replica)
@@ -74,6 +77,24 @@ func (s *script) interruptedMove(e event) {
 		s.add(demand, "the interrupted move of slot %d to the shard of node %s is completed", slot, s.primary[t.to])
 	}
 	s.owner[t.group] = t.to
+}
+
+// primaryJoins makes its new primary of a replica, which takes its old place again when the round ends.
+func (s *script) primaryJoins(e event) {
+	there, possible := s.transfer(e)
+	if !possible {
+		return
+	}
+	replica := event{shard: there.to, chance: e.chance, without: e.without}
+	s.replicaRejoins(replica)
+	s.add(demand, "the cluster recovers")
+	there.target = s.replica(replica)
+	back := transfer{source: there.target, target: there.source, first: there.first}
+	for _, t := range []transfer{there, back} {
+		s.wait(1) // as in interruptedMove
+		s.do("slot %d is migrating from node %s to node %s", t.first, t.source, t.target)
+		s.add(demand, "the interrupted move of slot %d to the shard of node %s is completed", t.first, t.target)
+	}
 }
 
 func (s *script) atomicMove(e event) {

@@ -13,10 +13,11 @@ type history struct {
 	name                string
 	primaries, replicas int
 	appendOnly          bool
+	twoDatabases        bool
 	options             []option
 	controllers         int
 	slots, keys         int // of the load: slots of each shard, and keys of each slot
-	expiries            bool
+	expiries, scripts   bool
 	rounds              [][]event
 }
 
@@ -86,7 +87,8 @@ func draw(seed uint64, number int, can abilities, control bool, allowed []*kind)
 func drawCluster(r *rand.Rand, can abilities, control bool) history {
 	shape := shapes[r.IntN(len(shapes))]
 	h := history{primaries: shape[0], replicas: shape[1], slots: slotsPerShard, keys: keysPerSlot,
-		appendOnly: r.IntN(2) == 0 && can[canAppend], expiries: r.IntN(4) > 0 && can[canExpire]}
+		appendOnly: r.IntN(2) == 0 && can[canAppend], expiries: r.IntN(4) > 0 && can[canExpire],
+		scripts: r.IntN(3) == 0 && can[canScript], twoDatabases: r.IntN(4) == 0 && can[canSelect]}
 	for _, o := range slices.Concat(options, appendOptions) {
 		if r.IntN(optionOneIn) == 0 && can[o.String()] && (h.appendOnly || slices.Contains(options, o)) {
 			h.options = append(h.options, o)

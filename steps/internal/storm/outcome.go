@@ -97,19 +97,24 @@ func generalized(message string) string {
 }
 
 // knownFaults has the reasons by which a storm shows faults of released servers, each with the scenario for which
-// features/profiles.yaml lists the fault.
+// features/profiles.yaml lists the fault, and what else the history must have needed.
 var knownFaults = []struct {
 	reason   *regexp.Regexp
 	scenario string
+	needs    []string
 }{
-	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21"},
-	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7"},
+	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
+	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7", nil},
+	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},
+	{regexp.MustCompile(`^an audit finds .*: expected (every acknowledged write|no value|no write|both writes)`),
+		"atomic/changes/7", []string{canSelect, canMoveAtOnce}},
 }
 
 // knownFault returns the fault of the target's release that explains a failure, or nil.
 func knownFault(p Player, o *outcome) *Known {
 	for _, known := range knownFaults {
-		if fault := p.KnownFault(known.scenario); fault != nil && known.reason.MatchString(o.reason) {
+		fault, lacks := p.KnownFault(known.scenario), func(n string) bool { return !slices.Contains(o.script.needs, n) }
+		if fault != nil && known.reason.MatchString(o.reason) && !slices.ContainsFunc(known.needs, lacks) {
 			return &Known{Fault: fault.Reason, Source: fault.Link, Scenario: known.scenario}
 		}
 	}

@@ -69,6 +69,9 @@ func write(h history, can abilities) *script {
 	if h.appendOnly {
 		s.need(canAppend)
 	}
+	if h.twoDatabases {
+		s.need(canSelect)
+	}
 	for _, o := range h.options {
 		s.need(canConfigure)
 		s.add(setup, "%s", o.step("every node"))
@@ -78,12 +81,24 @@ func write(h history, can abilities) *script {
 		s.add(setup, "%s the cluster",
 			map[int]string{1: "1 controller manages", 3: "3 controllers manage"}[h.controllers])
 	}
-	s.add(setup, "audited clients write to %s in each of the slots %s%s", text.Plural(h.keys, "key"), list(slots),
-		map[bool]string{true: " with expiries"}[h.expiries])
+	s.add(setup, "audited clients write to %s in each of the slots %s%s", text.Plural(h.keys, "key"), list(slots), h.with())
 	for _, round := range h.rounds {
 		s.writeRound(h.compatible(round, can))
 	}
 	return s
+}
+
+// with returns the end of the step that starts the load.
+func (h *history) with() string {
+	switch {
+	case h.expiries && h.scripts:
+		return " with expiries and scripts"
+	case h.expiries:
+		return " with expiries"
+	case h.scripts:
+		return " with scripts"
+	}
+	return ""
 }
 
 func (s *script) writeRound(events []event) {

@@ -31,11 +31,7 @@ func (s *search) shrink(ctx context.Context, failed *outcome, smaller func(*outc
 
 // size orders scripts: by steps, then by nodes, keys and what else they need.
 func (s *script) size() []int {
-	extras := len(s.needs) + s.controllers
-	if s.expiries {
-		extras++
-	}
-	return []int{len(s.lines), s.shape().Nodes(), s.slots * s.keys, extras}
+	return []int{len(s.lines), s.shape().Nodes(), s.slots * s.keys, len(s.needs) + s.controllers, len(s.with())}
 }
 
 // candidatesFor returns the different scripts that are smaller than s, the smallest first.
@@ -97,6 +93,8 @@ func simplified(s *script) (all []history) {
 		func(h *history) { h.slots = 1 },
 		func(h *history) { h.keys = 1 },
 		func(h *history) { h.expiries = false },
+		func(h *history) { h.scripts = false },
+		func(h *history) { h.twoDatabases = false },
 		without(s.details...),
 	}
 	changes := append(slices.Clone(usual),

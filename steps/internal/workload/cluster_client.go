@@ -3,6 +3,7 @@ package workload
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,6 +24,8 @@ type ClusterClient struct {
 	nodes []string        // further start nodes, used in turn
 	route cluster.SlotMap // slot to address
 	conns map[string]*wire.Conn
+	// Database is selected on each new connection.
+	Database int
 	// Numbers of MOVED, ASK and TRYAGAIN replies.
 	Moved, Ask, TryAgain int
 }
@@ -136,8 +139,26 @@ func (c *ClusterClient) conn(ctx context.Context, addr string) (*wire.Conn, erro
 	if c.trace != nil {
 		conn.Trace(func(e wire.Exchange) { c.trace(addr, e) })
 	}
+	if err := Select(ctx, conn, c.Database); err != nil {
+		return nil, err
+	}
 	c.conns[addr] = conn
 	return conn, nil
+}
+
+// Select selects a database on a new connection, and closes the connection if it cannot.
+func Select(ctx context.Context, conn *wire.Conn, database int) error {
+	if database == 0 {
+		return nil
+	}
+	reply, err := conn.Do(ctx, "SELECT", strconv.Itoa(database))
+	if err == nil && reply.IsError() {
+		err = fmt.Errorf("SELECT %d was answered by %s", database, reply)
+	}
+	if err != nil {
+		conn.Close()
+	}
+	return err
 }
 
 // Pipeline sends commands about keys in batches, one pipeline per node, and follows redirections one by one.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,7 +25,7 @@ type audit struct {
 	cluster     *cluster.Cluster // only for the goroutine of the steps
 	nodes       []node
 	nodeTimeout time.Duration
-	expiries    bool                               // registers get some
+	load        load
 	trace       func(node string, e wire.Exchange) // nil: requests are not recorded
 	clients     []*client
 	watchers    []*watcher
@@ -137,8 +138,10 @@ func (a *audit) observeOnce(state record.State, node string) {
 
 // noteRefusal records an error that a client does not follow.
 func (a *audit) noteRefusal(node string, reply wire.Value, command []string) {
-	if reply.ErrorCode() == "CLUSTERDOWN" {
+	// With cluster-allow-reads-when-down a script starts, and is refused at its write, with the code ERR.
+	if reply.ErrorCode() == "CLUSTERDOWN" || strings.Contains(reply.Text, "while the cluster is down") {
 		a.observeOnce(record.ClusterDown, node)
+		return
 	}
 	a.mutex.Lock()
 	defer a.mutex.Unlock()

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
+	"github.com/clusterspec/clusterspec/steps/internal/workload"
 )
 
 const (
@@ -25,19 +26,21 @@ const (
 	waitMillis = "30"
 )
 
-// expectedErrors are the codes with which a node may refuse a write while its cluster changes.
-var expectedErrors = []string{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "LOADING", "READONLY", "MASTERDOWN",
-	"NOREPLICAS", "UNBLOCKED"}
+// expectedErrors are the codes with which a node may refuse a write while its cluster changes. One to several keys may
+// also get TRYAGAIN.
+var expectedErrors = []string{"MOVED", "ASK", "CLUSTERDOWN", "LOADING", "READONLY", "MASTERDOWN", "NOREPLICAS",
+	"UNBLOCKED"}
 
-// client writes the keys of one slot, and never repeats a write.
+// client writes the keys of one slot in one database, and never repeats a write.
 type client struct {
 	*audit
-	slot   int
-	keys   []*key
-	random *rand.Rand
-	turns  int
-	at     int                // the node that it takes for the owner
-	conns  map[int]*wire.Conn // by node
+	slot     int
+	database int
+	keys     []*key
+	random   *rand.Rand
+	turns    int
+	at       int                // the node that it takes for the owner
+	conns    map[int]*wire.Conn // by node
 	// unconfirmed has the latest writes, if one node has acknowledged all of them without anything in between.
 	unconfirmed []*write
 	surprise    string // describes the first reply of the round that only a loss explains
@@ -65,7 +68,7 @@ func (c *client) turn() {
 	if k.kind == register && !k.inDoubt && k.latest.expiry != soon {
 		c.read(k)
 	}
-	w, commands := k.next(c.random, c.expiries)
+	w, commands := k.next(c.random, c.load)
 	sent := time.Now()
 	reply, node, outcome := c.do(commands)
 	w.outcome, w.node, w.at = outcome, c.nodes[node].name, time.Now()
@@ -144,7 +147,7 @@ func (c *client) do(commands [][]string) (reply wire.Value, node int, o outcome)
 		case code == "ASK" && next >= 0:
 			c.observeOnce(record.Asked, c.nodes[node].name)
 			node, sent = next, slices.Concat([][]string{{"ASKING"}}, commands)
-		case code == "TRYAGAIN":
+		case code == "TRYAGAIN" && len(commands) > 1:
 			return reply, node, refused
 		default:
 			c.noteRefusal(c.nodes[node].name, reply, commands[0])
@@ -179,6 +182,9 @@ func (c *client) send(node int, commands [][]string) ([]wire.Value, outcome) {
 		}
 		if c.trace != nil {
 			conn.Trace(func(e wire.Exchange) { c.trace(c.nodes[node].name, e) })
+		}
+		if workload.Select(ctx, conn, c.database) != nil {
+			return nil, refused
 		}
 		c.conns[node] = conn
 	}

@@ -25,6 +25,12 @@ const (
 // kinds has the kinds of the keys of a slot, in turn.
 var kinds = []kind{list, counter, pair, register, hash, register, zset, set}
 
+// load says what the writes use besides plain commands.
+type load struct{ expiries, scripts bool }
+
+// script runs the command in its arguments on its key.
+const script = "return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))"
+
 // expiry is the time to live that a register is given.
 type expiry time.Duration
 
@@ -100,7 +106,7 @@ func (k *key) begin(contents []content) {
 func (k *key) isRetired() bool { return k.kind == register && k.inDoubt }
 
 // next returns the next write and its commands.
-func (k *key) next(r *rand.Rand, expiries bool) (*write, [][]string) {
+func (k *key) next(r *rand.Rand, with load) (*write, [][]string) {
 	k.last++
 	w, value := &write{number: k.last}, strconv.FormatInt(k.last, 10)
 	var command []string
@@ -123,12 +129,15 @@ func (k *key) next(r *rand.Rand, expiries bool) (*write, [][]string) {
 			return w, [][]string{{"DEL", k.name}}
 		}
 		command, w.result.values = []string{"SET", k.name, value}, []int64{k.last}
-		if expiries {
+		if with.expiries {
 			w.result.expiry = []expiry{never, soon, remote}[r.IntN(3)]
 		}
 		if w.result.expiry != never {
 			command = append(command, "PX", strconv.FormatInt(time.Duration(w.result.expiry).Milliseconds(), 10))
 		}
+	}
+	if with.scripts && r.IntN(2) == 0 {
+		command = append([]string{"EVAL", script, "1", k.name, command[0]}, command[2:]...)
 	}
 	return w, [][]string{command}
 }

@@ -13,7 +13,9 @@ import (
 
 func (t *topic) recoveryActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`the cluster recovers, and nodes? `+step.Nodes+` (?:is|are) made its primar(?:y|ies)`, t.recovers),
+		step.Define(`the cluster recovers`, t.recovers),
+		step.Define(`the cluster recovers, and nodes? `+step.Nodes+` (?:is|are) made its primar(?:y|ies)`,
+			t.recoversWithRoles),
 	}
 }
 
@@ -29,27 +31,35 @@ const (
 // patience returns how many node timeouts a cluster gets to recover.
 func (t *topic) patience() int { return max(recoveryTimeouts, int(recoveryFloor/t.NodeTimeout)) }
 
-// recovers waits until the cluster is healthy without help. Elections have no certain winner, so it then gives the
-// nodes the roles that later steps rely on, as an operator would: each follows the named node with its letter.
-func (t *topic) recovers(names string) error {
-	primaries, err := t.Nodes(names)
-	if err != nil {
-		return err
+// recovers waits until the cluster is healthy without help.
+func (t *topic) recovers() error {
+	if t.audit == nil {
+		return errNoAudit
 	}
 	for _, m := range t.Cluster.Members {
-		switch {
-		case t.audit == nil:
-			return errNoAudit
-		case m.Down:
+		if m.Down {
 			return verdict.InvalidStep("node %s is down; restart or resume it first", m.Name)
-		case primaryFor(m, primaries) == nil:
-			return verdict.InvalidStep("no primary is named for node %s; name one node of each letter", m.Name)
 		}
 		if m.WasDown { // as when the cluster was formed; a server that refuses is only slower
 			_, _ = m.Ask(t.Ctx, "CONFIG", "SET", "repl-diskless-sync-delay", "0")
 		}
 	}
-	if err := t.Within(t.patience(), func() error { _, err := t.healthyView(); return err }); err != nil {
+	return t.Within(t.patience(), func() error { _, err := t.healthyView(); return err })
+}
+
+// recoversWithRoles then gives the nodes the roles that later steps rely on, as an operator would, since elections have
+// no certain winner. Each node follows the named one with its letter.
+func (t *topic) recoversWithRoles(names string) error {
+	primaries, err := t.Nodes(names)
+	if err != nil {
+		return err
+	}
+	for _, m := range t.Cluster.Members {
+		if primaryFor(m, primaries) == nil {
+			return verdict.InvalidStep("no primary is named for node %s; name one node of each letter", m.Name)
+		}
+	}
+	if err := t.recovers(); err != nil {
 		return err
 	}
 	return t.Within(2*t.patience(), func() error {

@@ -22,8 +22,8 @@ import (
 
 func (t *topic) auditActions() []step.Sentence {
 	return []step.Sentence{
-		step.Define(`audited clients write to (\d+) keys? in each of the slots (\d+(?:, \d+)*)( with expiries)?`,
-			t.start),
+		step.Define(`audited clients write to (\d+) keys? in each of the slots (\d+(?:, \d+)*)`+
+			`(?: with (expiries|scripts|expiries and scripts))?`, t.start),
 		step.Define(`an audit finds every write, except those that the protocol allows to be lost`, t.auditKeys),
 	}
 }
@@ -44,8 +44,8 @@ const (
 // errNoAudit is the error of a step that comes before the clients.
 var errNoAudit = verdict.InvalidStep(`no audited clients write; start them with "audited clients write to ..."`)
 
-// start starts a client for each slot, and a watcher for each node.
-func (t *topic) start(keys int, slotList, expiries string) error {
+// start starts a client for each slot and database, and a watcher for each node.
+func (t *topic) start(keys int, slotList, with string) error {
 	var slots []int
 	for text := range strings.SplitSeq(slotList, ", ") {
 		slots = append(slots, parse.Number(text))
@@ -60,7 +60,8 @@ func (t *topic) start(keys int, slotList, expiries string) error {
 		return verdict.InvalidStep("an audit takes 1 to %d keys in each of at most %d slots from 0 to %d", mostKeys,
 			mostSlots, wire.Slots-1)
 	}
-	a := &audit{cluster: t.Cluster, nodeTimeout: t.NodeTimeout, expiries: expiries != "", trace: t.Trace.All,
+	a := &audit{cluster: t.Cluster, nodeTimeout: t.NodeTimeout, trace: t.Trace.All,
+		load:  load{expiries: strings.Contains(with, "expiries"), scripts: strings.Contains(with, "scripts")},
 		round: newRound(nil), lines: map[string]wire.NodeLine{}, names: map[string]string{},
 		replaced: map[string]bool{}, receivers: map[string]bool{}, requested: map[string]time.Time{},
 		seen: map[record.State]bool{}}
@@ -70,9 +71,11 @@ func (t *topic) start(keys int, slotList, expiries string) error {
 		a.watchers = append(a.watchers, &watcher{audit: a, node: node{m.Name, m.Addr()}})
 	}
 	for _, slot := range slots {
-		a.clients = append(a.clients, newClient(a, slot, keys, t.Random().Uint64()))
+		for database := range t.Cluster.Shape.Databases() {
+			a.clients = append(a.clients, newClient(a, slot, database, keys, t.Random().Uint64()))
+		}
 	}
-	t.audit, t.Auditor, t.Writes, t.Reusable = a, a, &reports.Writes{Keys: keys * len(slots)}, false
+	t.audit, t.Auditor, t.Writes, t.Reusable = a, a, &reports.Writes{Keys: keys * len(a.clients)}, false
 	if err := t.lookAtAll(); err != nil {
 		return err
 	}
@@ -86,8 +89,9 @@ func (t *topic) start(keys int, slotList, expiries string) error {
 	return t.awaitWrites()
 }
 
-func newClient(a *audit, slot, keys int, seed uint64) *client {
-	c := &client{audit: a, slot: slot, random: rand.New(rand.NewPCG(seed, uint64(slot))), conns: map[int]*wire.Conn{}}
+func newClient(a *audit, slot, database, keys int, seed uint64) *client {
+	c := &client{audit: a, slot: slot, database: database, conns: map[int]*wire.Conn{},
+		random: rand.New(rand.NewPCG(seed, uint64(2*slot+database)))}
 	tag := sample.KeyOfSlot(slot)
 	for i := range keys {
 		k := &key{name: fmt.Sprintf("{%s}%d", tag, i), kind: kinds[i%len(kinds)], slot: slot}
@@ -146,7 +150,7 @@ func (t *topic) noUnexpectedError() error {
 	t.audit.mutex.Lock()
 	defer t.audit.mutex.Unlock()
 	return t.Check("", t.audit.unexpected == "", t.audit.unexpected,
-		"no errors but "+strings.Join(expectedErrors, ", "))
+		"no errors but "+strings.Join(expectedErrors, ", ")+", and TRYAGAIN for several keys")
 }
 
 // auditKeys ends a round and starts the next. The clients pause meanwhile.
@@ -187,13 +191,18 @@ func (t *topic) endRound() error {
 
 // readKeys reads every key as a cluster client does.
 func (t *topic) readKeys() (map[*key][]content, error) {
-	reader, err := t.ClusterClient()
-	if err != nil {
-		return nil, err
+	readers := make([]*workload.ClusterClient, t.Cluster.Shape.Databases())
+	for database := range readers {
+		reader, err := t.ClusterClient()
+		if err != nil {
+			return nil, err
+		}
+		defer reader.Close()
+		reader.Database, readers[database] = database, reader
 	}
-	defer reader.Close()
 	contents := map[*key][]content{}
 	for _, c := range t.audit.clients {
+		reader := readers[c.database]
 		for _, k := range c.keys {
 			for _, name := range k.names() {
 				value, err := t.read(reader, k.readCommand(name))
@@ -235,6 +244,9 @@ func (t *topic) judge(contents map[*key][]content) error {
 			missing, b := k.judge(contents[k], a.round.allowance(k.slot))
 			t.Writes.Acknowledged += int(k.acknowledged)
 			t.Writes.Lost += min(missing, 1)
+			if b != nil && c.database > 0 {
+				b.text += fmt.Sprintf(" (database %d)", c.database)
+			}
 			lost, broken = lost+missing, cmp.Or(broken, b)
 			k.begin(contents[k])
 		}

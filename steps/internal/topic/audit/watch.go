@@ -84,7 +84,7 @@ func (a *audit) noteRole(name string, now wire.NodeLine) {
 	a.lines[name], a.names[now.ID] = now, name
 	primary := a.names[before.PrimaryID]
 	switch {
-	case !known:
+	case !known, now.ID != before.ID:
 	case now.PrimaryID != "":
 		delete(a.replaced, name)
 		next := a.names[now.PrimaryID]
@@ -119,7 +119,7 @@ func (a *audit) noteClaims(name string, before, now wire.NodeLine) {
 		a.observe(record.Observation{State: record.TwoClaims, Node: name, Text: "it has been replaced"})
 	}
 	for _, c := range a.clients {
-		if now.Owns(c.slot) && !before.Owns(c.slot) {
+		if c.database == 0 && now.Owns(c.slot) && !before.Owns(c.slot) {
 			a.receivers[name] = true
 			a.observe(record.Observation{State: record.SlotMoved, Node: name, Text: fmt.Sprint("slot ", c.slot)})
 		}

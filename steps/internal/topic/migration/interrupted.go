@@ -79,8 +79,7 @@ func (t *topic) moveRest(slot int, source *cluster.Member, ofTarget *cluster.Vie
 		return err
 	}
 	return t.drain(source, slot, keysPerMigrate, func(keys []string) error {
-		request := []string{"MIGRATE", target.Host(), target.Port(), "", "0", migrateMillis, "REPLACE", "KEYS"}
-		return t.request(source, append(request, keys...)...)
+		return t.request(source, t.migrateRequest(target, keys, "REPLACE")...)
 	})
 }
 

@@ -155,8 +155,7 @@ func (t *topic) migrate(from, to string, keys []string, want string) error {
 	if err != nil {
 		return err
 	}
-	args := append([]string{"MIGRATE", members[1].Host(), members[1].Port(), "", "0", migrateMillis, "KEYS"}, keys...)
-	value, err := t.Client("first").Do(members[0], args...)
+	value, err := t.Client("first").Do(members[0], t.migrateRequest(members[1], keys)...)
 	if err != nil {
 		return err
 	}
@@ -164,6 +163,11 @@ func (t *topic) migrate(from, to string, keys []string, want string) error {
 		return nil
 	}
 	return t.CheckReply(members[0], value, want)
+}
+
+func (t *topic) migrateRequest(to *cluster.Member, keys []string, options ...string) []string {
+	return slices.Concat([]string{"MIGRATE", to.Host(), to.Port(), "", strconv.Itoa(t.database), migrateMillis},
+		options, []string{"KEYS"}, keys)
 }
 
 func (t *topic) migrateAll(from string, slot int, to string, atOnce int) error {
@@ -209,8 +213,28 @@ func (t *topic) migrateSlotKeys(from string, slot int, to string, atOnce int) er
 	return t.drain(source, slot, atOnce, func(keys []string) error { return t.migrate(from, to, keys, `simple "OK"`) })
 }
 
-// drain passes the keys of a slot to migrate until none is left. It fails if they do not leave.
+// drain passes the keys of a slot to migrate until none is left in any database. It fails if they do not leave.
 func (t *topic) drain(source *cluster.Member, slot, atOnce int, migrate func(keys []string) error) error {
+	err := t.drainDatabase(source, slot, atOnce, migrate)
+	if err != nil || !t.Cluster.Shape.TwoDatabases {
+		return err
+	}
+	if err := t.selectDatabase(source, 1); err != nil {
+		return err
+	}
+	return cmp.Or(t.drainDatabase(source, slot, atOnce, migrate), t.selectDatabase(source, 0))
+}
+
+func (t *topic) selectDatabase(m *cluster.Member, number int) error {
+	t.database = 0
+	err := t.request(m, "SELECT", strconv.Itoa(number))
+	if err == nil {
+		t.database = number
+	}
+	return err
+}
+
+func (t *topic) drainDatabase(source *cluster.Member, slot, atOnce int, migrate func(keys []string) error) error {
 	const mostTries = 10
 	tries := map[string]int{}
 	for {

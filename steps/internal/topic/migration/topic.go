@@ -13,6 +13,8 @@ type topic struct {
 	*world.World
 	opened []openedSlot // to be closed
 	atomic atomicMove
+	// database is the one that is selected on the source of the keys that move.
+	database int
 }
 
 // Steps returns the steps for the scenario of w.
