@@ -75,6 +75,7 @@ func (e core) dumpMoving(reader rdb.Family) func(dst, key []byte) (payload []byt
 		var v keyspace.Value
 		if !e.lookup(e.SlotOf(key), key, &v, false, true) {
 			e.stats.misses++
+			e.flushOutgoing() // it may have just expired, and no command runs whose end would propagate that
 			return dst, 0, false
 		}
 		e.stats.hits++

@@ -137,3 +137,21 @@ func TestDropSlotsTellsReplicas(t *testing.T) {
 		t.Errorf("%d keys left, the stream says %q", b.DB.Len(), first)
 	}
 }
+
+// TestExpiryDuringMigrateIsRecorded: otherwise a restart would bring the key back, and open a slot that has moved.
+func TestExpiryDuringMigrateIsRecorded(t *testing.T) {
+	b := newRecorder(t, nil)
+	b.do(b.client(), "PSYNC", "?", "-1")
+	s := b.client()
+	b.do(s, "SET", "k", "v", "PX", "1000")
+	b.execute(s, "MIGRATE", "10.0.0.1", "7001", "k", "0", "250")
+	b.recorded()
+	b.Now.Wall += 2000
+	job := b.host.jobs[0]
+	job.Begin(0)
+	job.Append(nil, b.Now.Wall, math.MaxInt32)
+	b.PingReplicas()
+	if got := b.recorded(); got != "DEL k" {
+		t.Errorf("recorded %q, want DEL k", got)
+	}
+}
