@@ -72,6 +72,9 @@ func (o *stormOutput) changed(s *storm.Summary, f *storm.Finding) {
 		f.Command = controller.Variable + "=" + text.ShellQuote(command) + " " + f.Command
 	}
 	o.write(filepath.Join(dir, "storm.feature"), []byte(f.Feature()))
+	var report bytes.Buffer // has the views and logs of the nodes, also of a failure that never repeats
+	o.err = cmp.Or(o.err, reports.WriteJSON(&report, played.Report))
+	o.write(filepath.Join(dir, reports.FileJSON), report.Bytes())
 	if played.Recording != nil {
 		b := bundle.Bundle{Report: played.Report, Recording: played.Recording, Unwatched: "the history has no proxy"}
 		if len(played.Recording.Frames) > 0 {

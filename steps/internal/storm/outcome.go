@@ -106,6 +106,8 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
 	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7", nil},
 	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},
+	{regexp.MustCompile(`same roles and slots on every node, got \w+ as a primary with slots .* as a primary with slots`),
+		"bus/claims/20", []string{canRestart}},
 	{regexp.MustCompile(`^an audit finds .*: expected (every acknowledged write|no value|no write|both writes)`),
 		"atomic/changes/7", []string{canSelect, canMoveAtOnce}},
 }
