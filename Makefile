@@ -119,7 +119,7 @@ linux:
 
 image: ## build the container image clusterspec/reference
 	rm -rf bin/image && mkdir -p bin/image/data
-	CGO_ENABLED=0 GOOS=linux $(GO) build -trimpath -ldflags='-s -w' -o bin/image/clusterspec ./reference/cmd/clusterspec-reference
+	CGO_ENABLED=0 GOOS=linux $(GO) build -trimpath -ldflags='-s -w' -o bin/image/clusterspec ./internal/cmd/clusterspec-cluster
 	docker build --tag clusterspec/reference --file compose/reference.Dockerfile bin/image
 
 bench-image: linux ## build the container image clusterspec/bench, for compose/bench.compose.yaml

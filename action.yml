@@ -1,10 +1,13 @@
 name: clusterspec
-description: Test a server that speaks Redis Cluster, and keep the report
+description: Test a server or a client library that speaks Redis Cluster, and keep the report
 author: clusterspec
 branding: { icon: check-circle, color: green }
 inputs:
   target:
     description: What to test, as clusterspec run --target takes it; several are written on lines of their own. Empty where clusterspec.yaml names it
+    default: ""
+  client:
+    description: Client libraries to test instead of a server, as clusterspec run --client takes them, each on a line of its own
     default: ""
   declaration:
     description: File of known deviations and features that are not there
@@ -115,6 +118,7 @@ runs:
       env:
         FOLDER: ${{ steps.prepare.outputs.folder }}
         TARGETS: ${{ inputs.target }}
+        CLIENTS: ${{ inputs.client }}
         DECLARATION: ${{ inputs.declaration }}
         BASELINE: ${{ inputs.baseline }}
         SUITE: ${{ inputs.suite }}
@@ -126,6 +130,9 @@ runs:
         while IFS= read -r target; do
           if [ -n "$target" ]; then flags+=(--target "$target"); fi
         done <<< "$TARGETS"
+        while IFS= read -r client; do
+          if [ -n "$client" ]; then flags+=(--client "$client"); fi
+        done <<< "$CLIENTS"
         if [ -n "$DECLARATION" ]; then flags+=(--declaration "$DECLARATION"); fi
         if [ -n "$BASELINE" ]; then flags+=(--baseline "$BASELINE"); fi
         if [ -n "$SUITE" ]; then flags+=(--suite "$SUITE"); fi

@@ -16,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/usage"
 	"github.com/clusterspec/clusterspec/docs/protocol"
+	"github.com/clusterspec/clusterspec/internal/faultapi"
 	referencecli "github.com/clusterspec/clusterspec/reference/cli"
 	"github.com/clusterspec/clusterspec/reference/control"
 	"github.com/clusterspec/clusterspec/reference/sim"
@@ -56,7 +57,7 @@ func newRoot(args []string) *cobra.Command {
 		stepscli.Explain(), stepscli.Diff(), stepscli.Merge(), stepscli.Repro(version()),
 		stepscli.Init(version()), stepscli.Badge(), stepscli.Storm(version(), simulate),
 		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
-		referencecli.Node(), referencecli.ClusterWith(control.Beside),
+		referencecli.Node(), faultapi.Cluster(control.Beside),
 		control.CommandWith(version(), access.Lend), control.CtlWith(access.Lend),
 		protocol.Command(), versionCommand(),
 	)

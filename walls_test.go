@@ -63,8 +63,8 @@ func TestWalls(t *testing.T) {
 }
 
 // stepsLayers lists the packages of steps/internal. Each may import only those after it.
-var stepsLayers = []string{"storm", "topic", "step", "invariant", "world", "workload", "cluster", "model", "sample",
-	"expect", "parse", "verdict", "record", "show"}
+var stepsLayers = []string{"storm", "topic", "step", "invariant", "world", "workload", "cluster", "driver", "model",
+	"sample", "expect", "parse", "verdict", "record", "show"}
 
 // wallInSteps says why a package of steps/internal must not import another package, or returns "".
 func wallInSteps(path, imported string) string {
@@ -79,6 +79,7 @@ func wallInSteps(path, imported string) string {
 		return "only the runner knows how scenarios are run"
 	case within(path, "steps/internal/topic") && within(imported, "steps/internal/topic"):
 		return "what topics share belongs in the world"
+	case within(path, "steps/internal/driver") && within(imported, "steps/internal/driver/"):
 	case within(imported, "steps/internal") && layer(imported) <= layer(path):
 		return "that is a higher layer"
 	}

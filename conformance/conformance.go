@@ -48,6 +48,8 @@ type Options struct {
 	// Form is a command that forms clusters for servers without CLUSTER MEET. Features is a folder with your own
 	// scenarios, which replace those of the suite. They are the flags --form and --features.
 	Form, Features string
+	// Client is a client library that is judged on the target, as the flag --client; "" judges the target itself.
+	Client string
 	// ReportDir is the folder for the report; "" means none.
 	ReportDir string
 }
@@ -100,13 +102,17 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 		o.selectFrom(known)
 	}
 	files := fs.FS(features.FS)
+	var clients []string
+	if o.Client != "" {
+		files, clients = features.Libraries, []string{o.Client}
+	}
 	if o.Features != "" {
-		files = steps.OwnFeatures(o.Features, features.FS)
+		files = steps.OwnFeatures(o.Features, files)
 	}
 	const parallel = 2
 	options := steps.Options{
 		Targets: []target.Target{target.FormedBy(server, o.Form)}, Names: []string{name}, Features: files, IDs: o.IDs,
-		Tags: o.Tags, Levels: o.Levels, Part: o.Suite, Require: o.Require, Retry: o.Retry,
+		Tags: o.Tags, Levels: o.Levels, Part: o.Suite, Require: o.Require, Retry: o.Retry, Clients: clients,
 		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed),
 		Suite: "go test", Command: []string{"go", "test"},
 	}

@@ -8,3 +8,8 @@ import "embed"
 //
 //go:embed */*.feature ladder.yaml former-rungs.yaml profiles.yaml
 var FS embed.FS
+
+// Libraries holds the features that judge client libraries ("clients/library/routing.feature"), and profiles.yaml.
+//
+//go:embed clients/library/*.feature profiles.yaml
+var Libraries embed.FS

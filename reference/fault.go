@@ -19,7 +19,8 @@ const (
 // Moved returns a MOVED error for the slot of a key.
 func Moved(key string, to *Node) string { return redirect("MOVED", key, to) }
 
-// Ask returns an ASK error for the slot of a key.
+// Ask returns an ASK error for the slot of a key. While it is injected, the node that it names serves the slot after
+// ASKING, with the keys of the node that has the fault. No key moves.
 func Ask(key string, to *Node) string { return redirect("ASK", key, to) }
 
 func redirect(word, key string, to *Node) string {
@@ -45,12 +46,15 @@ type Fault struct {
 type Injection struct {
 	node *Node
 	rule *command.Injection
+	// stopRelay ends the relay of an ASK; otherwise it does nothing.
+	stopRelay func()
 }
 
 // Inject makes the node reply to matching requests with an error, also after restarts. Requests from other nodes are
 // not affected.
 func (n *Node) Inject(f Fault) *Injection {
-	i := &Injection{n, &command.Injection{Error: f.Error, Command: f.Command, Key: f.Key, Times: f.Times}}
+	i := &Injection{node: n, stopRelay: n.relayFor(f.Error),
+		rule: &command.Injection{Error: f.Error, Command: f.Command, Key: f.Key, Times: f.Times}}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.injections = append(n.injections, i.rule)
@@ -70,6 +74,7 @@ func (i *Injection) Hits() (hits int) {
 
 // Remove ends the fault.
 func (i *Injection) Remove() {
+	i.stopRelay()
 	i.node.mu.Lock()
 	defer i.node.mu.Unlock()
 	i.node.injections = slices.DeleteFunc(i.node.injections, func(r *command.Injection) bool { return r == i.rule })

@@ -19,6 +19,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/command"
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/internal/crash"
+	"github.com/clusterspec/clusterspec/reference/internal/engine"
 	"github.com/clusterspec/clusterspec/reference/node"
 	"github.com/clusterspec/clusterspec/reference/server"
 )
@@ -40,6 +41,7 @@ type Node struct {
 	server     *server.Server // nil while the node is down
 	resume     func()         // set while it is paused
 	injections []*command.Injection
+	relays     []*engine.Relay
 	id         string // last known id
 }
 
@@ -114,6 +116,13 @@ func (n *Node) Dir() string { return n.dir }
 // Log returns the log, including that of earlier runs.
 func (n *Node) Log() string { return n.log.String() }
 
+// ClusterNodes returns the node's reply to CLUSTER NODES.
+func (n *Node) ClusterNodes(ctx context.Context) (string, error) {
+	reply, err := n.do(ctx, "CLUSTER", "NODES")
+	text, _ := reply.(string)
+	return text, err
+}
+
 // Start starts a stopped node with its previous ports and files.
 func (n *Node) Start() error {
 	// A process that is being started while the node stops inherits copies of its sockets, and closes them only when it
@@ -153,6 +162,7 @@ func (n *Node) startOnce() error {
 		for _, rule := range n.injections {
 			machine.Inject(rule)
 		}
+		machine.SetRelays(n.relays)
 	})
 	return nil
 }

@@ -114,6 +114,7 @@ func (c *Console) End(r *Report, dir string) {
 	c.progress.erase(c.out)
 	var b strings.Builder
 	c.unexpected(&b, r)
+	c.policies(&b, r)
 	c.counts(&b, r)
 	c.targets(&b, r)
 	c.ladder(&b, r)
@@ -334,7 +335,7 @@ func (c *Console) rerun(b *strings.Builder, r *Report, dir string) {
 			fmt.Fprintf(b, "rerun   %d cases on %s: write a report to use --rerun-failed\n", len(list),
 				text.OneLine(t.Name, 0))
 		case len(list) > 0:
-			fmt.Fprintf(b, "rerun   %s\n", text.Printable(r.RerunCommand(t.Text(), list...)))
+			fmt.Fprintf(b, "rerun   %s\n", text.Printable(r.RerunOn(t, list...)))
 		}
 	}
 }

@@ -112,10 +112,13 @@ func (p *explanation) result(r *Report, t Target, x Result) {
 			fmt.Sprintf("%d acknowledged to %d keys; %d lost, %d unread at the end", wr.Acknowledged, wr.Keys, wr.Lost,
 				wr.Unread))
 	}
+	for _, policy := range x.Policies {
+		p.field("policy", policy.What+": "+policy.Outcome)
+	}
 	p.timeline(x.Timeline)
 	p.nodeViews(result.ReadBeliefs(x.Nodes))
 	p.line("")
-	p.field("reproduce", r.RerunCommand(t.Text(), x.Case))
+	p.field("reproduce", r.RerunOn(t, x.Case))
 }
 
 func (p *explanation) steps(steps []Step) {

@@ -14,6 +14,8 @@ import (
 
 // Aliases for types of package result.
 type (
+	Client      = result.Client
+	Policy      = result.Policy
 	Report      = result.Report
 	Host        = result.Host
 	Target      = result.Target

@@ -17,6 +17,7 @@ func WriteSummary(w io.Writer, r *Report) error {
 	fmt.Fprintf(&b, "### clusterspec: %s\n\n", markdown(r.Headline()))
 	summarizeCounts(&b, r)
 	summarizeProblems(&b, r)
+	summarizePolicies(&b, r)
 	var absent []string
 	for _, t := range r.Targets {
 		if !t.Joined {

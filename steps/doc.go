@@ -16,6 +16,7 @@
 //	topics_needs.go         reads what the steps of a scenario declare
 //	ledger.go               decides the verdicts; progress.go reports them
 //	queue.go                which scenario starts next; pace.go and lateness.go decide how many run at once
+//	client_columns.go       judges client libraries instead of the targets
 //	host.go                 this machine's kernel and processor, for the report
 //	aliases.go              names that are defined in other packages
 //
@@ -39,6 +40,7 @@
 //	world                   what the steps of one scenario share: cluster, clients, data, checks, waiting
 //	workload                a client that follows redirections; clients in the background, and their history
 //	cluster                 forms, reuses and shares clusters; their nodes, and each node's view
+//	driver                  the programs through which client libraries are judged
 //	model                   pure models of data types, of redirection and of the cluster bus
 //	sample                  test data
 //	expect, parse           read expected replies, and the other texts of steps
@@ -50,7 +52,7 @@
 //	catalogue               reads the scenarios, their tags, the ladder and the profiles
 //	cli                     the commands: run, list, ladder, check and others
 //	check                   the rules of `clusterspec check`
-//	clients                 runs client libraries
+//	clients                 runs client libraries, to judge a server
 //	bundle                  writes the folder of `clusterspec repro`
 //	defects, mutants        test the scenarios with deliberate and generated errors
 package steps

@@ -17,11 +17,12 @@ import (
 // formatter.go), the World its checks. Nothing passes by default: a scenario without an entry is not run, and one
 // without a check is a harness error.
 type ledger struct {
-	profile  *catalogue.Profile // has known faults to excuse; nil: none
-	target   string
-	order    catalogue.Catalogue
-	pickles  map[string]*catalogue.Scenario // those that run, by their id in godog
-	progress *progress
+	profile      *catalogue.Profile // has known faults to excuse; nil: none
+	target       string
+	judgesClient bool // and not the target
+	order        catalogue.Catalogue
+	pickles      map[string]*catalogue.Scenario // those that run, by their id in godog
+	progress     *progress
 	// isInterrupted reports whether the run has been interrupted; nil: never.
 	isInterrupted func() bool
 
@@ -74,6 +75,7 @@ func (l *ledger) endScenario(w *world.World, views []reports.NodeView, broken er
 	defer l.mutex.Unlock()
 	e := l.entries[w.Scenario.ID]
 	e.result.Checks, e.result.Waits, e.result.Nodes, e.result.Writes = w.Checks, w.Waits, views, w.Writes
+	e.result.Policies = w.Policies
 	e.wire, _ = w.Trace.Since(e.result.Started)
 	e.wire = e.wire[max(0, len(e.wire)-failureExchanges):]
 	e.result.Timeline = w.Timeline(e.result.Started)
@@ -161,6 +163,10 @@ func (l *ledger) close(e *entry) {
 		e.interrupt()
 	}
 	e.result.Verdict, e.result.Reason = e.verdict()
+	if f := (*verdict.Failure)(nil); l.judgesClient && e.result.Verdict == reports.Fail &&
+		!(errors.As(e.failed, &f) && f.OfClient) {
+		e.result.Verdict, e.result.Reason = reports.Inconclusive, "the cluster has failed, not the library: "+e.result.Reason
+	}
 	l.profile.Excuse(&e.result)
 	if e.result.Verdict != reports.Fail {
 		e.result.Failure = nil

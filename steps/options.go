@@ -11,6 +11,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/driver"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
 
@@ -21,6 +22,10 @@ type Options struct {
 	Names   []string
 	// Proposed says that the program chose the targets itself. A target that cannot take part is not an error then.
 	Proposed bool
+	// Clients are client libraries, in the text form of --client. Each is judged on each target, with features such as
+	// features.Libraries. Patience is how long it gets to recover; 0 means DefaultPatience.
+	Clients  []string
+	Patience time.Duration
 	// Features holds the feature files.
 	Features fs.FS
 
@@ -95,16 +100,20 @@ func (o *Options) notify(e reports.Event) {
 
 // plan has the selected scenarios, the ladder with their order, and the profiles of servers.
 type plan struct {
-	chosen   catalogue.Catalogue
-	ladder   *catalogue.Ladder
-	profiles catalogue.Profiles
-	coreSize int // number of core cases of level must, selected or not
+	chosen    catalogue.Catalogue
+	ladder    *catalogue.Ladder
+	profiles  catalogue.Profiles
+	libraries []*driver.Library
+	coreSize  int // number of core cases of level must, selected or not
 }
 
 // plan reads the features and selects scenarios.
 func (o *Options) plan() (p plan, err error) {
 	if o.NodeTimeout < 0 {
 		return p, &UsageError{Reason: fmt.Sprintf("the node timeout must not be negative: %v", o.NodeTimeout)}
+	}
+	if p.libraries, err = o.libraries(); err != nil {
+		return p, err
 	}
 	if p.ladder, err = catalogue.ReadLadder(o.Features); err != nil {
 		return p, err

@@ -53,7 +53,7 @@ func (o *Options) concurrency(kind string) concurrency {
 		perCore = embeddedPerCore
 	}
 	share := func(perCore int) int {
-		return max(atLeast, min(perCore*runtime.NumCPU(), mostParallel)/max(1, len(o.Targets)))
+		return max(atLeast, min(perCore*runtime.NumCPU(), mostParallel)/(max(1, len(o.Targets))*max(1, len(o.Clients))))
 	}
 	return concurrency{share(perCore.least), share(perCore.most)}
 }

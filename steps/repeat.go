@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
+	"github.com/clusterspec/clusterspec/steps/internal/topic/driven"
 )
 
 // mergeRuns merges a scenario's results of several runs into one. Equal verdicts stay; a scenario that both passed and
@@ -61,6 +62,9 @@ func runRepeatedly(
 	var stalls stalls
 	if !o.Once {
 		stalls.limit, stalls.lateness = c.nodeTimeout/harmfulLateness, o.lateness
+		if c.library != nil {
+			stalls.explains = driven.DependsOnTime
+		}
 		if o.lateness == nil {
 			stalls.lateness = latenessOf(c.target)
 		}
@@ -74,7 +78,7 @@ func runRepeatedly(
 				p.expect(len(chosen))
 			}
 			l := newLedger(c.report.Name, chosen, p)
-			l.profile = c.profile
+			l.profile, l.judgesClient = c.profile, c.library != nil
 			l.isInterrupted = func() bool { return errors.Is(ctx.Err(), context.Canceled) }
 			runOnTarget(ctx, c, chosen, l, o)
 			return l.results()

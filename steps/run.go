@@ -29,6 +29,9 @@ func Run(ctx context.Context, o Options) (*reports.Report, error) {
 	report := o.newReport(p)
 	report.Cases = p.chosen.Cases()
 	candidates := examineAll(ctx, &o, p)
+	if len(p.libraries) > 0 {
+		candidates = withClients(ctx, candidates, p.libraries)
+	}
 	for _, c := range candidates {
 		report.Targets = append(report.Targets, c.report)
 	}

@@ -30,6 +30,9 @@ type stalls struct {
 	lateness func() time.Duration // nil: stalls are ignored
 	forming  time.Duration        // how long before a scenario its cluster may start to form
 
+	// explains reports whether a stall can cause a failure that expected this; nil: any.
+	explains func(expected []string) bool
+
 	mutex  sync.Mutex
 	ends   []time.Time     // in order
 	recent []time.Duration // the last measurements
@@ -69,7 +72,7 @@ func (s *stalls) since(t time.Time) bool {
 // mayHaveCaused reports whether the machine stalled while a scenario failed, or while its cluster failed to form.
 func (s *stalls) mayHaveCaused(r *reports.Result) bool {
 	switch {
-	case len(r.Steps) == 0:
+	case len(r.Steps) == 0, s.explains != nil && r.Failure != nil && !s.explains(r.Failure.Expected):
 		return false
 	case r.Checks == 0 && (r.Verdict == reports.Fail || r.Verdict == reports.HarnessError):
 		return s.since(r.Started.Add(-s.forming))

@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/driver"
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
@@ -31,6 +33,7 @@ type suite struct {
 	pool     *cluster.Pool
 	runnable map[string]*catalogue.Scenario // by pickle id
 	profile  *catalogue.Profile
+	library  *driver.Library
 	options  *Options
 	queue    *queue
 }
@@ -53,7 +56,7 @@ func runOnTarget(ctx context.Context, c *candidate, chosen catalogue.Catalogue, 
 		return
 	}
 	l.pickles = pickles
-	s := &suite{ledger: l, runnable: pickles, profile: c.profile, options: o}
+	s := &suite{ledger: l, runnable: pickles, profile: c.profile, library: c.library, options: o}
 	atOnce := c.scenariosAtOnce(o)
 	switch {
 	case o.Shuffle:
@@ -165,6 +168,7 @@ func (s *suite) initialize(sc *godog.ScenarioContext) {
 func (s *suite) newWorld(ctx context.Context, chosen *catalogue.Scenario) *world.World {
 	o := world.Options{
 		Pool: s.pool, Scenario: chosen, Seed: s.options.Seed, ControllerFlags: s.options.ControllerFlags,
+		Library: s.library, Patience: cmp.Or(s.options.Patience, DefaultPatience),
 	}
 	_, o.OtherReplies = s.profile.For(chosen.ID)
 	if s.pool.IsOfOthers() {
@@ -177,7 +181,7 @@ func (s *suite) newWorld(ctx context.Context, chosen *catalogue.Scenario) *world
 func (s *suite) end(w *world.World, err error) {
 	w.EndSteps()
 	var broken error
-	if err == nil {
+	if err == nil && s.library == nil {
 		broken = invariant.Check(w)
 	}
 	// after CONFIG REWRITE, the next restart would read what the scenario has set

@@ -16,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/driver"
 	"github.com/clusterspec/clusterspec/steps/internal/expect"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
@@ -24,6 +25,7 @@ import (
 // candidate is a target with all that the harness has found out about it.
 type candidate struct {
 	target          target.Target
+	library         *driver.Library // that is judged on the target; nil: the target itself is
 	report          reports.Target
 	profile         *catalogue.Profile // its server's differences; nil: none are known
 	level           string             // the Redis version it is compatible with, for @since: tags, or ""

@@ -17,6 +17,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/topic/commands"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/config"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/controller"
+	"github.com/clusterspec/clusterspec/steps/internal/topic/driven"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/fault"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/info"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/keys"
@@ -38,7 +39,7 @@ import (
 var topics = []func(*world.World) step.Topic{
 	setup.Steps, config.Steps, topology.Steps, info.Steps, client.Steps, traffic.Steps, library.Steps, pubsub.Steps,
 	keys.Steps, commands.Steps, random.Steps, migration.Steps, fault.Steps, puppets.Steps, replication.Steps,
-	security.Steps, tool.Steps, controller.Steps, audit.Steps,
+	security.Steps, tool.Steps, controller.Steps, audit.Steps, driven.Steps,
 }
 
 // stepsFor returns the steps of all topics for a scenario, in all their wordings.

@@ -49,19 +49,23 @@ func selects(id, scenario string) bool {
 
 // suite reads the features once. It cannot use package catalogue, which depends on this one; a test compares the two.
 var suite = sync.OnceValue(func() (all []Scenario) {
-	files, _ := fs.Glob(features.FS, "*/*.feature")
+	return slices.Concat(readAll(features.FS, "*/*.feature"), readAll(features.Libraries, "*/*/*.feature"))
+})
+
+func readAll(from fs.FS, pattern string) (all []Scenario) {
+	files, _ := fs.Glob(from, pattern)
 	for _, file := range files {
-		scenarios, err := readScenarios(file)
+		scenarios, err := readScenarios(from, file)
 		if err != nil {
 			panic(fmt.Errorf("features/%s: %w", file, err)) // a test reads them too
 		}
 		all = append(all, scenarios...)
 	}
 	return all
-})
+}
 
-func readScenarios(file string) ([]Scenario, error) {
-	text, err := fs.ReadFile(features.FS, file)
+func readScenarios(from fs.FS, file string) ([]Scenario, error) {
+	text, err := fs.ReadFile(from, file)
 	if err != nil {
 		return nil, err
 	}

@@ -93,13 +93,16 @@ func Cluster() *cobra.Command { return ClusterWith(nil) }
 type Controller func(ctx context.Context, out io.Writer, node, listen, dir string) error
 
 // ClusterWith is Cluster with a controller for `cluster start --control`.
-func ClusterWith(controller Controller) *cobra.Command {
+func ClusterWith(controller Controller) *cobra.Command { return ClusterWithFaults(controller, nil) }
+
+// ClusterWithFaults is ClusterWith with `cluster start --faults`. Either argument may be nil.
+func ClusterWithFaults(controller Controller, faults Faults) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "cluster", Short: "Start and check reference clusters",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(start(controller), check(), part())
+	cmd.AddCommand(start(controller, faults), check(), part())
 	return cmd
 }
 
@@ -178,10 +181,11 @@ type startFlags struct {
 	options                   []string
 	control                   string // address of a controller; empty: none
 	controller                Controller
+	faults                    faultFlags
 }
 
-func start(controller Controller) *cobra.Command {
-	f := startFlags{controller: controller}
+func start(controller Controller, faults Faults) *cobra.Command {
+	f := startFlags{controller: controller, faults: faultFlags{start: faults}}
 	cmd := &cobra.Command{
 		Use:   "start",
 		Short: "Start a reference cluster in this process and run it until Ctrl-C",
@@ -215,6 +219,7 @@ func start(controller Controller) *cobra.Command {
 			"also run a controller at this address (docs/control.md)")
 		flags.Lookup("control").NoOptDefVal = usual
 	}
+	f.faults.add(cmd)
 	return cmd
 }
 
@@ -229,7 +234,12 @@ func runCluster(cmd *cobra.Command, f startFlags) error {
 	}
 	ctx, stop := signal.NotifyContext(cmd.Context(), signals...)
 	defer stop()
-	cluster, err := startNodes(ctx, options)
+	var cluster running
+	if f.faults.listen != "" {
+		cluster, err = f.startWithFaults(ctx, cmd.OutOrStdout(), options)
+	} else {
+		cluster, err = startNodes(ctx, options)
+	}
 	if err != nil {
 		return withAdvice(err)
 	}
@@ -300,16 +310,20 @@ func (f startFlags) clusterOptions() (reference.Options, error) {
 
 // describe prints where the nodes are, and what to try.
 func describe(out io.Writer, c running, f startFlags) error {
-	for i, n := range c.Nodes() {
+	addrs := c.Addrs()
+	for i, addr := range addrs {
 		role := "primary"
 		if i >= f.primaries {
-			role = "replica of " + c.Nodes()[i%f.primaries].Addr()
+			role = "replica of " + addrs[i%f.primaries]
 		}
-		if _, err := fmt.Fprintf(out, "%s  %s\n", n.Addr(), role); err != nil {
+		if _, err := fmt.Fprintf(out, "%s  %s\n", addr, role); err != nil {
 			return err
 		}
 	}
-	host, port, err := net.SplitHostPort(c.Nodes()[0].Addr())
+	if gated, is := c.(*gatedCluster); is {
+		fmt.Fprintf(out, "\nFaults at %s; try:  clusterspec cluster kill %s\n", gated.service.URL(), addrs[0])
+	}
+	host, port, err := net.SplitHostPort(addrs[0])
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ import (
 // running is a started cluster, in one process or in several.
 type running interface {
 	Nodes() []*reference.Node
+	Addrs() []string // for clients
 	Certificates() server.Certificates
 	Close() error
 }

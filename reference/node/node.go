@@ -185,6 +185,9 @@ func (n *Node) Inject(i *command.Injection) { n.engine.Inject(i) }
 // Withdraw ends an injection.
 func (n *Node) Withdraw(i *command.Injection) { n.engine.Withdraw(i) }
 
+// SetRelays lets the node serve clients that an injected ASK has sent to it.
+func (n *Node) SetRelays(all []*engine.Relay) { n.engine.SetRelays(all) }
+
 // begin sets the time of an input.
 func (n *Node) begin(now clock.Instant) {
 	n.now = now

@@ -308,5 +308,8 @@ func (f *File) Concerns(t reports.Target) bool {
 		same, _ := path.Match(f.Target, text)
 		return same || text == f.Target
 	}
+	if t.Client != nil && (matches(t.Client.Spec) || matches(t.Client.Library)) {
+		return true
+	}
 	return f.Target == "" || matches(t.Name) || matches(t.Spec) || matches(cmp.Or(t.Server, t.Name))
 }

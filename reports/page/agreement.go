@@ -21,6 +21,9 @@ const (
 
 // roleOf decides by how the target was started, not by what the server reports: many servers call themselves Redis.
 func roleOf(t result.Target) role {
+	if t.Client != nil {
+		return candidate
+	}
 	if t.Kind == "reference" {
 		return reference
 	}

@@ -139,7 +139,7 @@ func rungOf(r *result.Report, c *result.Case) string {
 }
 
 func newOutcome(r *result.Report, x result.Result, c *column) *outcome {
-	o := &outcome{Result: x, Column: c, Rerun: r.RerunCommand(c.Text(), x.Case), Beliefs: result.ReadBeliefs(x.Nodes)}
+	o := &outcome{Result: x, Column: c, Rerun: r.RerunOn(c.Target, x.Case), Beliefs: result.ReadBeliefs(x.Nodes)}
 	o.Open = x.Verdict != result.Pass && x.Verdict.Reached()
 	rows := maxRowsPassed
 	if o.Open {

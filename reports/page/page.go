@@ -41,6 +41,7 @@ type runView struct {
 	Declared []declaredView
 	Stale    []result.StaleEntry
 	Changes  *changesView
+	Policies result.PolicyTable
 	Climb    *ladderView
 	Timing   *timing
 	Coverage *coverage

@@ -46,6 +46,8 @@ func (v *runView) arrangeViews(defects *result.DefectTable) {
 		v.Changes = newChangesView(b.Report, v)
 		add(true, viewLink{"changes", "Changes", v.Changes.N, len(v.Changes.NewlyFailing) > 0})
 	}
+	v.Policies = v.Report.Policies()
+	add(len(v.Policies.Rows) > 0, viewLink{ID: "policies", Title: "Policies"})
 	add(v.Climb != nil, viewLink{ID: "ladder", Title: "Ladder"})
 	add(v.Timing != nil, viewLink{ID: "waits", Title: "Waits"})
 	add(len(v.Coverage.Rules) > 0, viewLink{ID: "coverage", Title: "Requirements", N: len(v.Coverage.Rules)})

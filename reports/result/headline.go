@@ -153,6 +153,9 @@ func (t Target) Identity() string {
 	if text == t.Name {
 		text = ""
 	}
+	if c := t.Client; c != nil && t.Joined {
+		text = strings.TrimPrefix(strings.TrimSpace(c.Library+" "+c.Version)+" on "+text, t.Name+" ")
+	}
 	if t.Leave != "" {
 		text = strings.TrimPrefix(text+", "+t.Leave, ", ")
 	}

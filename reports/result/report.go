@@ -73,6 +73,8 @@ type Target struct {
 	Label string `json:"label,omitempty"`
 	// Kind is reference, exec, docker, mix or addr.
 	Kind string `json:"kind"`
+	// Client is set if the column judges a client library on this target. Name is that of the library then.
+	Client *Client `json:"client,omitempty"`
 	// Server and Version are what the target reports: "redis", "7.0.15".
 	Server  string `json:"server,omitempty"`
 	Version string `json:"version,omitempty"`

@@ -19,8 +19,16 @@ func (t Target) Text() string {
 }
 
 // RerunCommand returns the command that repeats these cases on the target with this spec, quoted for the shell.
-func (r *Report) RerunCommand(spec string, ids ...string) string {
+func (r *Report) RerunCommand(spec string, ids ...string) string { return r.rerun(spec, nil, ids) }
+
+// RerunOn is RerunCommand for a column, which may be that of a client library.
+func (r *Report) RerunOn(t Target, ids ...string) string { return r.rerun(t.Text(), t.Client, ids) }
+
+func (r *Report) rerun(spec string, client *Client, ids []string) string {
 	words := []string{"clusterspec", "run", "--target", text.ShellQuote(spec)}
+	if client != nil {
+		words = append(words, "--client", text.ShellQuote(client.Text()))
+	}
 	for _, id := range ids {
 		words = append(words, "--id", text.ShellQuote(id))
 	}

@@ -33,6 +33,8 @@ type Result struct {
 	Waits []Wait `json:"waits,omitempty"`
 	// Writes sums up the writes of background clients; nil if there were none.
 	Writes *Writes `json:"writes,omitempty"`
+	// Policies are what a client library has decided in the scenario.
+	Policies []Policy `json:"policies,omitempty"`
 	// Nodes is the state of each node at the end, or at the failure.
 	Nodes []NodeView `json:"nodes,omitempty"`
 	// Declared is the entry of the declaration that applies to this result; nil if there is none.

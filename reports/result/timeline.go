@@ -31,7 +31,7 @@ type Frame struct {
 type Fault struct {
 	AtMillis int64 `json:"atMillis"`
 	// Kind is kill, stop, restart, pause, resume or wipe for nodes, and cut, break, hold, lose, delay, tear or heal for
-	// links.
+	// links. It is gate for a fault between a client library and the nodes.
 	Kind string `json:"kind"`
 	// Nodes are the nodes concerned; for links, both ends.
 	Nodes []string `json:"nodes"`

@@ -12,13 +12,19 @@ import (
 
 // reproduce returns a script that runs the scenario with the suite.
 func (b *Bundle) reproduce() string {
+	unlabelled := b.target()
+	unlabelled.Label = ""
 	return "#!/bin/sh\n" +
 		"# Reruns the scenario. Start it in the same folder as the original run.\n" +
-		"exec " + b.Report.RerunCommand(b.target().Spec, b.id()) + "\n"
+		"exec " + b.Report.RerunOn(unlabelled, b.id()) + "\n"
 }
 
 // goTest returns the same as a Go test.
 func (b *Bundle) goTest() string {
+	client := ""
+	if c := b.target().Client; c != nil {
+		client = ", Client: " + strconv.Quote(c.Spec)
+	}
 	return fmt.Sprintf(`package reproduce
 
 import (
@@ -28,9 +34,9 @@ import (
 )
 
 func TestReproduce(t *testing.T) {
-	conformance.Test(t, %s, conformance.Options{IDs: []string{%s}, Seed: %d})
+	conformance.Test(t, %s, conformance.Options{IDs: []string{%s}, Seed: %d%s})
 }
-`, strconv.Quote(b.target().Spec), strconv.Quote(b.id()), b.Report.Seed)
+`, strconv.Quote(b.target().Spec), strconv.Quote(b.id()), b.Report.Seed, client)
 }
 
 // clientScript returns a script that sends the requests of the scenario's clients to another cluster. Successive

@@ -14,7 +14,8 @@ import (
 
 // filter has the flags that select scenarios.
 type filter struct {
-	features string // a folder of the user's own
+	features string   // a folder of the user's own
+	clients  []string // libraries to judge, which have features of their own
 	tags     string
 	ids      []string
 	levels   []string
@@ -27,6 +28,7 @@ type filter struct {
 func (f *filter) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.features, "features", "",
 		"use the .feature files in this folder instead of the built-in ones")
+	addClients(flags, &f.clients)
 	flags.StringVar(&f.tags, "tags", "", `select scenarios by tags: "@must && ~@needs:kill"; a comma means or`)
 	flags.StringSliceVar(&f.ids, "id", nil,
 		"select scenarios by id or id prefix, such as redirection/moved; may be repeated")
@@ -35,6 +37,11 @@ func (f *filter) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.rung, "rung", "", "select one rung of the ladder, such as 6 or redirection")
 	flags.StringVar(&f.upTo, "up-to", "", "select all rungs of the ladder up to this one")
 	flags.IntVar(&f.phase, "phase", 0, "select what any release had on the rung with this id, from 30 to 49")
+}
+
+func addClients(flags *pflag.FlagSet, clients *[]string) {
+	flags.StringArrayVar(clients, "client", nil, "judge a client library instead of a server: "+
+		strings.Join(steps.ClientNames(), ", ")+", or NAME=exec:DRIVER (docs/drivers.md)")
 }
 
 func addSuite(flags *pflag.FlagSet, part *string) {
@@ -53,14 +60,20 @@ func (f *filter) options() steps.Options {
 }
 
 // unfiltered returns options for the whole suite.
-func (f *filter) unfiltered() steps.Options { return steps.Options{Features: f.files()} }
+func (f *filter) unfiltered() steps.Options {
+	return steps.Options{Features: f.files(), Clients: f.clients}
+}
 
 // files returns the user's own features, or the built-in ones.
 func (f *filter) files() fs.FS {
-	if f.features == "" {
-		return features.FS
+	builtIn := features.FS
+	if len(f.clients) > 0 {
+		builtIn = features.Libraries
 	}
-	return steps.OwnFeatures(f.features, features.FS)
+	if f.features == "" {
+		return builtIn
+	}
+	return steps.OwnFeatures(f.features, builtIn)
 }
 
 // words returns the flags as text.

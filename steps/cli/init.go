@@ -14,7 +14,7 @@ import (
 )
 
 // declarationHead is the beginning of a new declaration. The settings that it was made with follow.
-const declarationHead = `# Known failures and missing features of this server.
+const declarationHead = `# Known failures and missing features of what is tested here.
 # A stale entry fails the run. The format is described in clusterspec's docs/running.md.
 #
 #   clusterspec run --declaration %s
@@ -24,8 +24,8 @@ const declarationHead = `# Known failures and missing features of this server.
 func Init(version string) *cobra.Command {
 	f := runFlags{suite: version}
 	cmd := &cobra.Command{
-		Use:   "init --target TARGET",
-		Short: "Test a server once and record its failures in a new declaration",
+		Use:   "init --target TARGET | --client LIBRARY",
+		Short: "Test a server or a client library once, and record its failures in a new declaration",
 		Long: "Test a server once and record its failures in a new declaration, each with the reason \"TODO: why\". " +
 			"Runs the scenarios of level must, except slow ones; --whole runs all.\n\n" +
 			"Afterwards `clusterspec run` fails on new failures, and on entries that now pass.",
@@ -35,6 +35,8 @@ func Init(version string) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.targets, "target", nil, "server to test; see 'clusterspec run --help'")
+	addClients(flags, &f.clients)
+	addPatience(flags, &f.patience)
 	flags.StringVar(&f.form, "form", "", formHelp)
 	flags.StringVar(&f.known.declarationFile, "declaration", "clusterspec.yaml",
 		"file to write; it must not exist yet")
@@ -51,8 +53,14 @@ func Init(version string) *cobra.Command {
 // init runs the scenarios and writes the declaration. It succeeds if the file was written, whatever the results.
 func (f *runFlags) init(cmd *cobra.Command) error {
 	file := f.known.declarationFile
-	if len(f.targets) != 1 {
-		return &steps.UsageError{Reason: "init needs exactly one --target"}
+	if len(f.clients) == 1 && len(f.targets) == 0 {
+		f.targets = []string{clientsTarget}
+	}
+	if len(f.targets) != 1 || len(f.clients) > 1 {
+		return &steps.UsageError{Reason: "init needs exactly one --target, or one --client"}
+	}
+	if len(f.clients) > 0 && !cmd.Flags().Changed("parallel") {
+		f.parallel = 0 // its scenarios wait for up to a minute
 	}
 	if _, err := os.Stat(file); err == nil {
 		return &steps.UsageError{Reason: fmt.Sprintf(
@@ -77,6 +85,12 @@ func (f *runFlags) init(cmd *cobra.Command) error {
 // settings returns the flags as YAML, so that later runs use the same scenarios.
 func (f *runFlags) settings(cmd *cobra.Command) string {
 	text := fmt.Sprintf("targets: [%s]\n", quoted(f.targets[0]))
+	if len(f.clients) > 0 {
+		text += "client: " + quoted(f.clients[0]) + "\n"
+	}
+	if f.patience != 0 {
+		text += "patience: " + f.patience.String() + "\n"
+	}
 	if f.form != "" {
 		text += "form: " + quoted(f.form) + "\n"
 	}

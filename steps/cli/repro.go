@@ -23,6 +23,8 @@ import (
 type reproFlags struct {
 	id, target, form, report, out, zip, suite string
 	features, secure                          string
+	clients                                   []string
+	patience                                  time.Duration
 	ownKeys                                   bool
 	seed                                      uint64
 	nodeTimeoutMillis                         int
@@ -55,6 +57,8 @@ func Repro(version string) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
+	addClients(flags, &f.clients)
+	addPatience(flags, &f.patience)
 	flags.StringVar(&f.form, "form", "", formHelp)
 	flags.StringVar(&f.features, "features", "", "folder with your own .feature files")
 	flags.StringVar(&f.report, "report", lastReport, "report.json with the result to reproduce, or its folder")
@@ -143,22 +147,30 @@ func (f *reproFlags) once(
 ) (*reports.Report, *steps.Recording, error) {
 	var recorded *steps.Recording
 	report, err := steps.Run(ctx, steps.Options{
-		Targets: on.targets, Names: on.names, Features: f.files(),
+		Targets: on.targets, Names: on.names, Features: f.files(), Clients: f.clients, Patience: f.patience,
 		IDs: []string{f.id}, NodeTimeout: time.Duration(f.nodeTimeoutMillis) * time.Millisecond,
 		OwnKeys: f.ownKeys, Seed: f.seed, Suite: f.suite, Command: access.HideArgs(os.Args),
 		Watch: watch, Record: func(r *steps.Recording) { recorded = r },
 	})
 	if err == nil {
 		report.Flags = (&runFlags{filter: filter{features: f.features}, form: f.form, secure: f.secure,
-			ownKeys: f.ownKeys, nodeTimeoutMillis: f.nodeTimeoutMillis}).toRepeat()
+			ownKeys: f.ownKeys, nodeTimeoutMillis: f.nodeTimeoutMillis, patience: f.patience}).toRepeat()
 	}
 	return report, recorded, err
 }
 
-func (f *reproFlags) files() fs.FS { return (&filter{features: f.features}).files() }
+func (f *reproFlags) files() fs.FS {
+	return (&filter{features: f.features, clients: f.clients}).files()
+}
 
 // fill completes the flags from the last report.
 func (f *reproFlags) fill(cmd *cobra.Command) error {
+	if len(f.clients) > 1 {
+		return &steps.UsageError{Reason: "repro takes one --client"}
+	}
+	if f.target == "" && len(f.clients) == 1 {
+		f.target = clientsTarget
+	}
 	if f.target == "" {
 		if err := f.fromReport(cmd); err != nil {
 			_, unknown := steps.List(steps.Options{Features: f.files(), IDs: []string{f.id}})
@@ -188,7 +200,9 @@ func (f *reproFlags) fromReport(cmd *cobra.Command) error {
 	for _, x := range report.Unsettled() {
 		for _, t := range report.Targets {
 			if x.Case == f.id && x.Target == t.Name {
-				f.target = t.Text()
+				if f.target = t.Text(); t.Client != nil {
+					f.clients = []string{t.Client.Text()}
+				}
 				if !cmd.Flags().Changed("seed") {
 					f.seed = report.Seed
 				}

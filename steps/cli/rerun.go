@@ -18,6 +18,7 @@ func (f *runFlags) selectFailed(cmd *cobra.Command) error {
 	if err := takeFlags(cmd, f.known.failed); err != nil {
 		return err
 	}
+	f.takeClients(f.known.failed)
 	all, err := steps.List(f.unfiltered())
 	if err != nil {
 		return err
@@ -56,7 +57,7 @@ func (f *runFlags) selectFailed(cmd *cobra.Command) error {
 	}
 	if len(f.targets) == 0 {
 		for _, t := range earlier.Targets {
-			if notPassed[t.Name] {
+			if notPassed[t.Name] && (t.Client == nil || !slices.Contains(f.targets, t.Text())) {
 				f.targets = append(f.targets, t.Text())
 			}
 		}
@@ -64,11 +65,28 @@ func (f *runFlags) selectFailed(cmd *cobra.Command) error {
 	return nil
 }
 
+// takeClients selects the libraries that did not pass in an earlier run, unless --client is given.
+func (f *runFlags) takeClients(earlier *reports.Report) {
+	if len(f.clients) > 0 {
+		return
+	}
+	for _, t := range earlier.Targets {
+		isOwn := func(x reports.Result) bool { return x.Target == t.Name }
+		if t.Client != nil && !slices.Contains(f.clients, t.Client.Text()) &&
+			(!t.Joined || slices.ContainsFunc(earlier.Unsettled(), isOwn)) {
+			f.clients = append(f.clients, t.Client.Text())
+		}
+	}
+}
+
 // toRepeat returns the flags that a repetition of the run needs.
 func (f *runFlags) toRepeat() map[string]string {
 	flags := map[string]string{"features": f.features, "form": f.form, "secure": f.secure, "profile": f.profile}
 	if f.nodeTimeoutMillis != 0 {
 		flags["node-timeout"] = strconv.Itoa(f.nodeTimeoutMillis)
+	}
+	if f.patience != 0 {
+		flags["patience"] = f.patience.String()
 	}
 	if f.destructive {
 		flags["destructive"] = "true"

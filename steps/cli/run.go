@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -24,6 +25,7 @@ type runFlags struct {
 	require, requireTools    bool
 	ownKeys, destructive     bool
 	nodeTimeoutMillis        int
+	patience                 time.Duration
 	parallel, repeat, retry  int
 	seed                     uint64
 	shuffle, quiet, noReport bool
@@ -47,14 +49,15 @@ func Run(version string) *cobra.Command {
 		Short: "Run the scenarios on one or more targets and write a report",
 		Long: "Run the scenarios on one or more targets and write a report.\n\n" +
 			"Default targets: the reference, redis-server if it is on PATH, and Redis in containers if Docker is " +
-			"available.\n\n" +
+			"available. With --client, only the reference.\n\n" +
 			"Targets:\n" + targetHelp() +
 			"\n" +
 			"Flags can also be set " +
 			"in " + SettingsFile + " in the current folder, with their names as keys.\n\nExit codes:" + exitHelp(),
 		Example: "  clusterspec run\n  clusterspec run --target redis-server --target 'exec:./my-server --port " +
 			"{port} --dir {dir}'\n" +
-			"  clusterspec run --target redis-server --id redirection/moved --level must",
+			"  clusterspec run --target redis-server --id redirection/moved --level must\n" +
+			"  clusterspec run --client go-redis --client 'mine=exec:./my-driver'",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := f.readSettings(cmd); err != nil {
@@ -82,6 +85,7 @@ func Run(version string) *cobra.Command {
 		fmt.Sprintf("cluster-node-timeout in milliseconds; all time limits are multiples of it (default %d, for the "+
 			"reference %d)",
 			steps.DefaultNodeTimeout.Milliseconds(), steps.EmbeddedNodeTimeout.Milliseconds()))
+	addPatience(flags, &f.patience)
 	flags.IntVar(&f.parallel, "parallel", 0,
 		"number of scenarios to run in parallel on each target (default: depends on the CPUs)")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of all random choices")
@@ -139,6 +143,9 @@ func run(cmd *cobra.Command, f *runFlags) error {
 		if err := f.selectFailed(cmd); err != nil {
 			return err
 		}
+	}
+	if len(f.clients) > 0 && len(f.targets) == 0 {
+		f.targets = []string{clientsTarget}
 	}
 	on, err := parseTargets(f.targets, f.form, &f.connect)
 	if err != nil {

@@ -74,7 +74,8 @@ func (f *runFlags) takeFrom(cmd *cobra.Command, name string) error {
 		f.fromFile = append(f.fromFile, flag.Name)
 		taken = append(taken, s.Name)
 	}
-	if isDeclaration && slices.Contains(taken, "targets") && f.known.declarationFile == "" {
+	if isDeclaration && (slices.Contains(taken, "targets") || slices.Contains(taken, "client")) &&
+		f.known.declarationFile == "" {
 		f.known.declarationFile = name
 		taken = append(taken, "known failures")
 	}

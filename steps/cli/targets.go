@@ -7,12 +7,22 @@ import (
 	"os"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 )
+
+// clientsTarget is where client libraries are judged unless a target is named.
+const clientsTarget = "reference"
+
+func addPatience(flags *pflag.FlagSet, patience *time.Duration) {
+	flags.DurationVar(patience, "patience", 0,
+		fmt.Sprintf("with --client: how long a library gets to recover (default %.0fs)", steps.DefaultPatience.Seconds()))
+}
 
 // namedTargets are the targets of a run with the names that the user gave them, or "".
 type namedTargets struct {
@@ -74,7 +84,7 @@ func (f *runFlags) options(on namedTargets) steps.Options {
 	options.OwnKeys = f.ownKeys
 	options.NodeTimeout = time.Duration(f.nodeTimeoutMillis) * time.Millisecond
 	options.Repeat, options.Profile = f.repeat, f.profile
-	options.Retry = f.retry
+	options.Retry, options.Patience = f.retry, f.patience
 	options.Parallel, options.Shuffle, options.Seed = f.parallel, f.shuffle, f.seed
 	options.Suite, options.Command = f.suite, access.HideArgs(os.Args)
 	return options

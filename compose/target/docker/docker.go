@@ -28,7 +28,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
-	"github.com/clusterspec/clusterspec/compose/target/internal/shell"
+	"github.com/clusterspec/clusterspec/internal/shell"
 )
 
 // packedName in place of an image means the redis-server of this machine.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
-	"github.com/clusterspec/clusterspec/compose/target/internal/shell"
+	"github.com/clusterspec/clusterspec/internal/shell"
 )
 
 // command is a command line with its placeholders.

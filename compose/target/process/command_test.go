@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterspec/clusterspec/compose/target"
-	"github.com/clusterspec/clusterspec/compose/target/internal/shell"
+	"github.com/clusterspec/clusterspec/internal/shell"
 )
 
 func TestParseCommandRefuses(t *testing.T) {

@@ -108,9 +108,12 @@ var sameOrigin = http.NewCrossOriginProtection()
 
 const (
 	foreignOrigin = "web pages of other origins may not change anything here"
-	foreignHost   = "without tokens, this controller only accepts requests to localhost, not to the host name " +
+	foreignHost   = "without tokens, this service only accepts requests to localhost, not to the host name " +
 		"in this request"
 )
+
+// Guard protects another HTTP service as the API of a controller is protected.
+func Guard(tokens Tokens, next http.Handler) http.Handler { return guard(tokens, false, next) }
 
 // guard authenticates requests. Without tokens it only accepts requests addressed to this machine by name: this stops
 // DNS rebinding, where a foreign page points its own name here.

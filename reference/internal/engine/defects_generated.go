@@ -565,6 +565,9 @@ func (e *Engine) twinDispatch(s *Session, r *Request) Status {
 			return e.rejectEarly(c, text)
 		}
 	}
+	if len(e.relays) > 0 && e.relayed(c) {
+		return Done
+	}
 	if e.Cluster != nil && !s.Primary && (cmd.Keys.any() || cmd.Name == "exec") {
 		c.first, c.firstSlot = r.key, r.slot
 		if !e.isPlainlyOurs(c) {
@@ -658,6 +661,7 @@ func (e *Engine) twinDumpMoving(reader rdb.Family) func(dst, key []byte) (payloa
 		var v keyspace.Value
 		if !e.lookup(e.SlotOf(key), key, &v, false, true) {
 			e.stats.misses++
+			e.flushOutgoing() // it may have just expired, and no command runs whose end would propagate that
 			return dst, 0, false
 		}
 		e.stats.hits++
@@ -1149,6 +1153,46 @@ func (e *Engine) twinRejectUnknown(s *Session, container *Command, args [][]byte
 		text = strings.TrimSuffix(text, ", with args beginning with: ")
 	}
 	return e.reject(s, nil, text)
+}
+
+func (e *Engine) relayed(c *Call) bool {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.relayed(c)
+	} else {
+		return e.twinRelayed(c)
+	}
+}
+
+func (e *Engine) twinRelayed(c *Call) bool {
+	s := c.Session
+	// These would need the client's own connection to the owner.
+	if !s.Asking || e.Cluster == nil || c.Cmd.Name == "watch" || c.flags.Has(ShardChannel) {
+		return false
+	}
+	to := e.route(c)
+	i := slices.IndexFunc(e.relays, func(r *Relay) bool { return r.Slot == to.slot })
+	if to.verdict != moved || i < 0 {
+		return false
+	}
+	requests := [][]string{texts(c.Args)}
+	switch {
+	case s.queue == nil:
+	case c.Cmd.Name != "exec":
+		s.queue.add(c.Cmd, c.Args, c.flags)
+		c.Reply.Simple("QUEUED")
+		return true
+	case s.queue.broken:
+		return false
+	default:
+		requests = [][]string{{"MULTI"}}
+		for _, r := range s.queue.requests {
+			requests = append(requests, texts(r.args))
+		}
+		requests = append(requests, []string{"EXEC"})
+		e.discard(s)
+	}
+	c.Reply.Buf = append(c.Reply.Buf, e.relays[i].Do(requests, s.database, int(s.Reply.Proto))...)
+	return true
 }
 
 func (e *Engine) reply(cache *[protocols]cachedReply, proto int, write func(*resp.Writer, *cachedReply)) *cachedReply {

@@ -200,6 +200,9 @@ func (e core) dispatch(s *Session, r *Request) Status {
 			return e.rejectEarly(c, text)
 		}
 	}
+	if len(e.relays) > 0 && e.relayed(c) {
+		return Done
+	}
 	if e.Cluster != nil && !s.Primary && (cmd.Keys.any() || cmd.Name == "exec") {
 		c.first, c.firstSlot = r.key, r.slot
 		if !e.isPlainlyOurs(c) {

@@ -125,6 +125,7 @@ type Engine struct {
 	failover pendingFailover
 
 	injections []*Injection
+	relays     []*Relay
 
 	nextExpireCycle clock.Millis // mono
 	noExpireCycle   bool         // DEBUG SET-ACTIVE-EXPIRE

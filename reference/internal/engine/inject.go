@@ -1,6 +1,11 @@
 package engine
 
-import "slices"
+import (
+	"slices"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/slot"
+)
 
 // Injection replaces the replies of matching requests by an error, for tests of clients. Commands that only cluster
 // nodes send are not affected.
@@ -29,6 +34,56 @@ func (e *Engine) Withdraw(i *Injection) {
 	e.injections = slices.DeleteFunc(e.injections, func(other *Injection) bool { return other == i })
 }
 
+// Relay lets the node that an injected ASK names serve a slot which it does not import.
+type Relay struct {
+	Slot slot.Slot
+	// Do has the owner execute requests in a database, and returns the last reply in a version of RESP.
+	Do func(requests [][]string, database, protocol int) []byte
+}
+
+// SetRelays replaces all relays.
+func (e *Engine) SetRelays(all []*Relay) { e.relays = all }
+
+// relayed answers a request that follows ASKING in the slot of a relay, and reports whether it has.
+func (e core) relayed(c *Call) bool {
+	s := c.Session
+	// These would need the client's own connection to the owner.
+	if !s.Asking || e.Cluster == nil || c.Cmd.Name == "watch" || c.flags.Has(ShardChannel) {
+		return false
+	}
+	to := e.route(c)
+	i := slices.IndexFunc(e.relays, func(r *Relay) bool { return r.Slot == to.slot })
+	if to.verdict != moved || i < 0 {
+		return false
+	}
+	requests := [][]string{texts(c.Args)}
+	switch {
+	case s.queue == nil:
+	case c.Cmd.Name != "exec":
+		s.queue.add(c.Cmd, c.Args, c.flags)
+		c.Reply.Simple("QUEUED")
+		return true
+	case s.queue.broken:
+		return false
+	default:
+		requests = [][]string{{"MULTI"}}
+		for _, r := range s.queue.requests {
+			requests = append(requests, texts(r.args))
+		}
+		requests = append(requests, []string{"EXEC"})
+		e.discard(s)
+	}
+	c.Reply.Buf = append(c.Reply.Buf, e.relays[i].Do(requests, s.database, int(s.Reply.Proto))...)
+	return true
+}
+
+func texts(args [][]byte) (all []string) {
+	for _, arg := range args {
+		all = append(all, string(arg))
+	}
+	return all
+}
+
 // injected returns the injected error for a request, or an empty text.
 func (e *Engine) injected(c *Call) string {
 	if c.Session.Primary || c.Session.Replica != nil || c.Cmd.Flags.Has(AsksItself) {
@@ -47,6 +102,9 @@ func (e *Engine) injected(c *Call) string {
 }
 
 func (i *Injection) fits(c *Call) bool {
+	if c.Session.Asking && strings.HasPrefix(i.Error, "ASK ") { // it comes from a relay
+		return false
+	}
 	if i.Command != "" && !Is([]byte(i.Command), c.Cmd.Name) {
 		return false
 	}

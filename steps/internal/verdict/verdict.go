@@ -27,6 +27,8 @@ type Failure struct {
 	Absent string
 	// Waited says how long the step waited, "38ms of 2s", or "".
 	Waited string
+	// OfClient says that a client library has failed, and not the cluster.
+	OfClient bool
 }
 
 // MaxGotBytes limits what a failure quotes. A faulty server can reply with hundreds of megabytes, which would be in the

@@ -15,6 +15,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/driver"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
@@ -28,6 +29,8 @@ type Options struct {
 	OtherReplies    map[string]string // expected replies that differ in the target's version
 	Shares          bool              // it runs on a cluster of any shape that others use too
 	ControllerFlags []string          // for the controllers that it starts
+	Library         *driver.Library   // that it judges, or nil
+	Patience        time.Duration     // for its recovery
 }
 
 // World has the state of one scenario that several topics share: its cluster, clients, data and checks.
@@ -63,6 +66,7 @@ type World struct {
 	Checks        int
 	Waits         []reports.Wait
 	Writes        *reports.Writes
+	Policies      []reports.Policy     // of the Library
 	Observed      []record.Observation // by the Auditor; complete after EndSteps
 	Trace         record.Trace
 	faults        []injectedFault

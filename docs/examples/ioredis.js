@@ -1,0 +1,49 @@
+// A driver of ioredis: clusterspec run --client 'exec:node ioredis.js'. See docs/drivers.md.
+'use strict';
+const { Cluster } = require('ioredis');
+const { version } = require('ioredis/package.json');
+
+const tell = (line) => console.log(JSON.stringify(line));
+const send = (to, [name, ...words]) => to[name.toLowerCase()](...words);
+let cluster;
+
+async function run(request) {
+  const { seeds, timeoutMillis, replicas, user, password, commands, channel, watch } = request;
+  switch (request.do) {
+    case 'open':
+      cluster = new Cluster(seeds, {
+        scaleReads: replicas ? 'slave' : 'master',
+        shardedSubscribers: true,
+        redisOptions: { username: user, password, commandTimeout: timeoutMillis },
+      });
+      cluster.on('error', (error) => console.error(String(error)));
+      cluster.on('smessage', (from, message) => tell({ channel: from, message }));
+      await cluster.ping();
+      return [];
+    case 'subscribe':
+      await cluster.ssubscribe(channel);
+      return [];
+    case 'call':
+      return [await send(cluster, commands[0])];
+  }
+  if (watch) await cluster.watch(watch);
+  const results = await commands.reduce(send, request.do === 'pipeline' ? cluster.pipeline() : cluster.multi()).exec();
+  if (!results) throw new Error('a watched key has changed');
+  return results.map(([error, value]) => (error ? { error: String(error) } : value));
+}
+
+tell({
+  library: 'ioredis',
+  version,
+  can: ['pipeline', 'transaction', 'watch', 'script', 'subscribe', 'timeout', 'replicas', 'login'],
+  options: { retries: 'retryDelayOnFailover', recovery: 'redisOptions.socketTimeout' },
+});
+require('readline').createInterface({ input: process.stdin })
+  .on('line', (text) => {
+    const request = JSON.parse(text);
+    run(request).then(
+      (values) => tell({ id: request.id, values }),
+      (error) => tell({ id: request.id, error: String(error) }),
+    );
+  })
+  .on('close', () => process.exit());

@@ -1,0 +1,131 @@
+// Command rueidis is a driver of rueidis: clusterspec run --client exec:./rueidis. See docs/drivers.md.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"time"
+
+	"github.com/redis/rueidis"
+)
+
+type object = map[string]any
+
+type request struct {
+	ID, TimeoutMillis                  int
+	Do, User, Password, Watch, Channel string
+	Replicas                           bool
+	Commands                           [][]string
+	Seeds                              []object
+}
+
+var (
+	client  rueidis.Client
+	timeout = 24 * time.Hour // of a request's context
+)
+
+func tell(line object) {
+	text, _ := json.Marshal(line)
+	fmt.Printf("%s\n", text) // one write, so that lines do not mix
+}
+
+func open(r request) (err error) {
+	options := rueidis.ClientOption{Username: r.User, Password: r.Password}
+	for _, seed := range r.Seeds {
+		options.InitAddress = append(options.InitAddress, net.JoinHostPort(seed["host"].(string), fmt.Sprint(seed["port"])))
+	}
+	if r.Replicas {
+		options.SendToReplicas = func(c rueidis.Completed) bool { return c.IsReadOnly() }
+	}
+	if r.TimeoutMillis > 0 {
+		timeout = time.Duration(r.TimeoutMillis) * time.Millisecond
+	}
+	client, err = rueidis.NewClient(options)
+	return err
+}
+
+func build(words []string) rueidis.Completed {
+	switch b := client.B(); words[0] {
+	case "GET":
+		return b.Get().Key(words[1]).Build()
+	case "SET":
+		return b.Set().Key(words[1]).Value(words[2]).Build()
+	case "INCR":
+		return b.Incr().Key(words[1]).Build()
+	case "MGET":
+		return b.Mget().Key(words[1:]...).Build()
+	default:
+		return b.Eval().Script(words[1]).Numkeys(1).Key(words[3]).Build()
+	}
+}
+
+func listen(channel string) {
+	err := client.Receive(context.Background(), client.B().Ssubscribe().Channel(channel).Build(),
+		func(m rueidis.PubSubMessage) { tell(object{"channel": m.Channel, "message": m.Message}) })
+	tell(object{"channel": channel, "ended": fmt.Sprint(err)})
+}
+
+func run(r request) (values any, err error) {
+	defer func() {
+		if misuse := recover(); misuse != nil { // this is how rueidis refuses keys of several slots
+			err = fmt.Errorf("%v", misuse)
+		}
+	}()
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	var commands rueidis.Commands
+	for _, words := range r.Commands {
+		commands = append(commands, build(words))
+	}
+	switch r.Do {
+	case "open":
+		return nil, open(r)
+	case "subscribe":
+		go listen(r.Channel)
+		return nil, nil
+	case "call":
+		return valuesOf(client.Do(ctx, commands[0])), nil
+	case "pipeline":
+		return valuesOf(client.DoMulti(ctx, commands...)...), nil
+	}
+	commands = append(append(rueidis.Commands{client.B().Multi().Build()}, commands...), client.B().Exec().Build())
+	if r.Watch == "" {
+		return client.DoMulti(ctx, commands...)[len(commands)-1].ToAny()
+	}
+	own, release := client.Dedicate()
+	defer release()
+	if err := own.Do(ctx, own.B().Watch().Key(r.Watch).Build()).Error(); err != nil {
+		return nil, err
+	}
+	return own.DoMulti(ctx, commands...)[len(commands)-1].ToAny()
+}
+
+func valuesOf(results ...rueidis.RedisResult) (values []any) {
+	for _, result := range results {
+		value, err := result.ToAny()
+		if err != nil && !rueidis.IsRedisNil(err) {
+			value = object{"error": err.Error()}
+		}
+		values = append(values, value)
+	}
+	return values
+}
+
+func main() {
+	tell(object{"library": "rueidis", "version": rueidis.LibVer,
+		"can": []string{"pipeline", "transaction", "watch", "script", "subscribe", "timeout", "replicas", "login"}})
+	for requests := json.NewDecoder(os.Stdin); ; {
+		var r request
+		if requests.Decode(&r) != nil {
+			return
+		}
+		if values, err := run(r); err != nil {
+			tell(object{"id": r.ID, "error": err.Error()})
+		} else {
+			tell(object{"id": r.ID, "values": values})
+		}
+	}
+}

@@ -1,0 +1,51 @@
+@area:replica
+Feature: A library reads from replicas
+  Source: the cluster specification, "Scaling reads using replica nodes".
+
+  Background:
+    Given a cluster of 3 primaries with 1 replica each
+    And the keys "auk", "bear" exist
+    And every replica is in sync
+    And the library connects to node B with reads from replicas
+
+  Rule: A replica answers reads on a connection that has sent READONLY
+
+    @id:library/replica/1 @must
+    Scenario: Reads reach the replica
+      When the library sends "GET auk" 30 times
+      Then the call succeeds
+      And the library has sent READONLY before each read from a replica
+      And node A1 has answered a read of the library
+
+    @id:library/replica/2 @must
+    Scenario: A new connection to a replica gets READONLY again
+      Given the library sends "GET auk" 30 times
+      When the connections of the library to node A1 are closed
+      And the library repeats "GET auk" while that fails
+      Then the call succeeds
+      And the library has sent READONLY before each read from a replica
+
+    @id:library/replica/3 @should
+    Scenario: Writes go to the primary at once
+      When the library sends "INCR {auk}count" 10 times
+      Then the call succeeds
+      And no request of the library was redirected
+
+  Rule: Reads go on without the replica
+
+    Background:
+      Given the library sends "GET auk" 30 times
+
+    @id:library/replica/4 @must @needs:kill
+    Scenario: The replica is killed
+      When node A1 is killed
+      And within 20 node timeouts every running node marks node A1 as "fail"
+      And the library repeats "GET auk" while that fails
+      Then the outcome is noted as "recovery when a replica is killed"
+      And the call succeeds
+
+    @id:library/replica/5 @may
+    Scenario: The replica is loading
+      When node A1 refuses key "auk" with "LOADING Redis is loading the dataset in memory"
+      And the library sends "GET auk" 10 times
+      Then the outcome is noted as "reads while the replica is loading"

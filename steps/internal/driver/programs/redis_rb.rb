@@ -1,0 +1,61 @@
+# frozen_string_literal: true
+
+# The driver of redis-rb 4, and of redis-clustering 5 and later. See docs/drivers.md.
+require 'json'
+require 'redis'
+CLUSTERING = Redis::VERSION.to_i >= 5
+require 'redis-clustering' if CLUSTERING
+
+$stdout.sync = true
+
+def tell(line)
+  $stdout.write("#{JSON.generate(line)}\n")
+end
+
+def connect(request)
+  seeds = request[:seeds].map { |seed| seed.slice(:host, :port) }
+  options = { replica: request[:replicas], username: request[:user], password: request[:password] }.compact
+  options[:timeout] = request[:timeoutMillis] / 1000.0 if request[:timeoutMillis]
+  options.merge!(request.fetch(:options, {}))
+  CLUSTERING ? Redis::Cluster.new(nodes: seeds, **options) : Redis.new(cluster: seeds, **options)
+end
+
+def send_all(to, commands)
+  commands.map do |name, *words|
+    name == 'EVAL' ? to.eval(words[0], keys: words.drop(2)) : to.public_send(name.downcase, *words)
+  end
+end
+
+# The client has one subscription at a time, and ssubscribe returns when that has ended.
+def listen(client, channel)
+  client.ssubscribe(channel) { |on| on.smessage { |from, message| tell(channel: from, message: message) } }
+  tell(channel: channel, ended: 'ssubscribe has returned')
+rescue StandardError => e
+  tell(channel: channel, ended: e.inspect)
+end
+
+def transaction(client, request)
+  queue = ->(to) { to.multi { |inner| send_all(inner, request[:commands]) } || raise('a watched key has changed') }
+  request[:watch] ? client.watch(request[:watch], &queue) : queue.call(client)
+end
+
+def run(client, request)
+  case request[:do]
+  when 'call' then send_all(client, request[:commands])
+  when 'pipeline' then client.pipelined { |to| send_all(to, request[:commands]) }
+  when 'transaction' then transaction(client, request)
+  else Thread.new { listen(client, request[:channel]) } && []
+  end
+end
+
+tell(library: 'redis-rb', version: Redis::VERSION,
+     can: %w[pipeline transaction watch script timeout replicas login] + (CLUSTERING ? %w[subscribe] : []),
+     options: { retries: 'reconnect_attempts', addresses: ('connect_with_original_config' if CLUSTERING) }.compact)
+client = nil
+$stdin.set_encoding('UTF-8').each_line do |text|
+  request = JSON.parse(text, symbolize_names: true)
+  client = connect(request) if request[:do] == 'open'
+  tell(id: request[:id], values: request[:do] == 'open' ? [] : run(client, request))
+rescue StandardError => e
+  tell(id: request[:id], error: e.inspect)
+end
