@@ -15,7 +15,7 @@ endif
 .PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers bench-smoke benchcmp speed test test-all pages dist race cover lint histories storm soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
-CONCURRENT = . $(NODES) ./steps/... ./compose/... ./bench/... ./reports/...
+CONCURRENT = . $(NODES) ./internal/faultapi ./steps/... ./compose/... ./bench/... ./reports/...
 
 # Packages whose tests start whole nodes of the reference.
 NODES = ./reference ./reference/server ./reference/cli
@@ -88,7 +88,8 @@ race: tools ## run the tests of packages with goroutines under the race detector
 cover: tools ## run the protocol's tests, which need a coverage of 95 % (PACKAGES=./reference/...: show other packages too)
 	NODES="$(NODES)" .ci/cover coverage.out $(PACKAGES)
 
-lint: ## run gofmt, go vet, staticcheck, go mod tidy
+lint: ## run gofmt, go vet, staticcheck, go mod tidy, and the linters of the drivers' languages
+	.ci/lint-drivers
 	@test -z "$$(gofmt -l .)" || { echo "gofmt would change:"; gofmt -l .; exit 1; }
 	$(GO) vet ./...
 	$(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./...

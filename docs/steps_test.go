@@ -88,8 +88,12 @@ func featureLines(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ofLibraries, err := steps.List(steps.Options{Features: features.Libraries})
+	if err != nil {
+		t.Fatal(err)
+	}
 	var lines []string
-	for _, c := range cases {
+	for _, c := range append(cases, ofLibraries...) {
 		for _, step := range c.Steps {
 			_, text, _ := strings.Cut(step, " ")
 			first, _, _ := strings.Cut(text, "\n")

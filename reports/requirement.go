@@ -26,7 +26,11 @@ func WriteRequirement(w io.Writer, requirement protocol.Requirement, r *Report) 
 	p.defects(e.Defects)
 	p.releases(e)
 	p.line("\nDetails of a scenario: clusterspec explain ID")
-	p.line("Run them: clusterspec run --id %s", strings.Join(requirement.ProvedBy, " --id "))
+	command := "clusterspec run"
+	if strings.HasPrefix(requirement.ProvedBy[0], "library/") {
+		command += " --client go-redis"
+	}
+	p.line("Run them: %s --id %s", command, strings.Join(requirement.ProvedBy, " --id "))
 	_, err := io.WriteString(w, p.text.String())
 	return err
 }
@@ -123,6 +127,9 @@ func (p *explanation) defects(defects []protocol.Defect) {
 }
 
 func (p *explanation) releases(e protocol.Evidence) {
+	if len(e.Releases) == 0 {
+		return
+	}
 	p.line("\nReleased servers, in the published runs of %s", text.List(e.Dates))
 	for _, r := range e.Releases {
 		p.wrapped("  "+r.Status.String()+": ", r.Servers.String())

@@ -30,8 +30,13 @@ func TestLintSteps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ofLibraries, err := godog.TestSuite{Options: &godog.Options{FS: features.Libraries, Paths: []string{"."}}}.
+		RetrieveFeatures()
+	if err != nil {
+		t.Fatal(err)
+	}
 	texts := map[string]string{} // the feature of each
-	for _, f := range parsed {
+	for _, f := range append(parsed, ofLibraries...) {
 		for _, p := range f.Pickles {
 			for _, s := range p.Steps {
 				texts[s.Text] = f.Uri

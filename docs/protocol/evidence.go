@@ -90,6 +90,9 @@ func evidenceOf(scenarios []Scenario, digest *published.Digest) Evidence {
 			e.Defects = append(e.Defects, Defect{d.Name, d.Does})
 		}
 	}
+	if len(scenarios) > 0 && selects("library", scenarios[0].ID) { // no server keeps or breaks it
+		return e
+	}
 	byProfile := make([]Status, len(digest.Servers)) // Kept if the profile lists nothing
 	for _, d := range digest.Differences {
 		if !slices.ContainsFunc(d.IDs, selectsOne) {

@@ -22,6 +22,11 @@ func TestScenariosMatchTheCatalogue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ofLibraries, err := catalogue.Read(features.Libraries, &catalogue.Ladder{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	all = append(all, ofLibraries...)
 	read := protocol.Scenarios("")
 	if len(read) != len(all) {
 		t.Errorf("the book has %d scenarios, the catalogue %d", len(read), len(all))

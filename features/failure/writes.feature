@@ -54,7 +54,8 @@ Feature: Acknowledged writes
       And node B is restarted
       Then for 1 node timeout node A names B1 as the owner of slot 0
       When all network faults are removed
-      Then the cluster recovers, and nodes A, B1, C are made its primaries
+      Then the cluster recovers
+      And every node lists B as a replica of B1
       And an audit finds every write, except those that the protocol allows to be lost
 
   Rule: Without a failover, no acknowledged write is lost

@@ -154,7 +154,9 @@ func (t Target) Identity() string {
 		text = ""
 	}
 	if c := t.Client; c != nil && t.Joined {
-		text = strings.TrimPrefix(strings.TrimSpace(c.Library+" "+c.Version)+" on "+text, t.Name+" ")
+		if text = "on " + text; t.Name != strings.TrimSpace(c.Library+" "+c.Version) {
+			text = strings.TrimSpace(c.Library+" "+c.Version) + " " + text
+		}
 	}
 	if t.Leave != "" {
 		text = strings.TrimPrefix(text+", "+t.Leave, ", ")

@@ -65,15 +65,13 @@ func (f *runFlags) selectFailed(cmd *cobra.Command) error {
 	return nil
 }
 
-// takeClients selects the libraries that did not pass in an earlier run, unless --client is given.
+// takeClients selects the libraries of an earlier run, unless --client is given.
 func (f *runFlags) takeClients(earlier *reports.Report) {
 	if len(f.clients) > 0 {
 		return
 	}
 	for _, t := range earlier.Targets {
-		isOwn := func(x reports.Result) bool { return x.Target == t.Name }
-		if t.Client != nil && !slices.Contains(f.clients, t.Client.Text()) &&
-			(!t.Joined || slices.ContainsFunc(earlier.Unsettled(), isOwn)) {
+		if t.Client != nil && !slices.Contains(f.clients, t.Client.Text()) {
 			f.clients = append(f.clients, t.Client.Text())
 		}
 	}

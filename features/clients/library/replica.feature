@@ -6,6 +6,7 @@ Feature: A library reads from replicas
     Given a cluster of 3 primaries with 1 replica each
     And the keys "auk", "bear" exist
     And every replica is in sync
+    And within 10 node timeouts CLUSTER SLOTS on every node names replica A1 after A, B1 after B, C1 after C
     And the library connects to node B with reads from replicas
 
   Rule: A replica answers reads on a connection that has sent READONLY
@@ -20,6 +21,7 @@ Feature: A library reads from replicas
     @id:library/replica/2 @must
     Scenario: A new connection to a replica gets READONLY again
       Given the library sends "GET auk" 30 times
+      And node A1 has answered a read of the library
       When the connections of the library to node A1 are closed
       And the library repeats "GET auk" while that fails
       Then the call succeeds
@@ -31,7 +33,7 @@ Feature: A library reads from replicas
       Then the call succeeds
       And no request of the library was redirected
 
-  Rule: Reads go on without the replica
+  Rule: Reads go on when the replica is gone; while it only refuses, they may fail
 
     Background:
       Given the library sends "GET auk" 30 times

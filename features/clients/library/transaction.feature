@@ -26,7 +26,7 @@ Feature: A library keeps a transaction whole
       And the transaction was executed as a whole or not at all
 
     @id:library/transaction/3 @must
-    Scenario: A transaction that follows ASK has ASKING before MULTI
+    Scenario: A transaction gets ASK, and is not sent on without ASKING before MULTI
       Given slot 1594 is migrating from node A to node C
       When the library sends a transaction of "INCR {auk}count"
       Then the outcome is noted as "ASK in a transaction"

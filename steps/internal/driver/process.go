@@ -115,15 +115,15 @@ func (p *Process) read(greeted chan<- error, lines chan<- protocol.Line) error {
 			continue
 		}
 		if p.greeting.Library == "" {
-			if json.Unmarshal(text, &p.greeting) != nil || p.greeting.Library == "" {
-				return misprinted(text, `a greeting such as {"library": "mine", "version": "1.0", "can": []}`)
+			if err := decode(text, &p.greeting); err != nil || p.greeting.Library == "" {
+				return misprinted(text, `a greeting such as {"library": "mine", "version": "1.0", "can": []}`, err)
 			}
 			greeted <- nil
 			continue
 		}
 		var line protocol.Line
-		if json.Unmarshal(text, &line) != nil || line.ID == 0 && line.Message == nil && line.Ended == nil {
-			return misprinted(text, "an answer or an event")
+		if err := decode(text, &line); err != nil || line.ID == 0 && line.Message == nil && line.Ended == nil {
+			return misprinted(text, "an answer or an event", err)
 		}
 		select {
 		case lines <- line:
@@ -142,9 +142,19 @@ func (p *Process) read(greeted chan<- error, lines chan<- protocol.Line) error {
 	}
 }
 
-func misprinted(text []byte, want string) error {
-	return fmt.Errorf("the driver has printed %.*q instead of %s; other output belongs on standard error", quotedBytes,
-		text, want)
+// decode refuses unknown fields, since a misspelt one would look like a fault of the library.
+func decode(text []byte, into any) error {
+	fields := json.NewDecoder(bytes.NewReader(text))
+	fields.DisallowUnknownFields()
+	return fields.Decode(into)
+}
+
+func misprinted(text []byte, want string, cause error) error {
+	hint := "other output belongs on standard error"
+	if cause != nil && text[0] == '{' {
+		hint = cause.Error()
+	}
+	return fmt.Errorf("the driver has printed %.*q instead of %s; %s", quotedBytes, text, want, hint)
 }
 
 // Err says why Lines is closed: an *Ended, or what was wrong with the output.

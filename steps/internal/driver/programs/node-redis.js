@@ -55,7 +55,7 @@ tell({
     ...(probe.getNodeClientForKey ? ['watch'] : []),
     ...(major >= 6 ? ['timeout'] : []),
   ],
-  options: { recovery: 'defaults.socket.reconnectStrategy' },
+  options: { recovery: major >= 5 ? 'defaults.socket.socketTimeout' : 'defaults.socket.reconnectStrategy' },
 });
 require('readline').createInterface({ input: process.stdin })
   .on('line', (text) => {

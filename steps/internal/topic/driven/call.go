@@ -66,6 +66,9 @@ func parseCommand(line string) ([]string, error) {
 
 // judge checks that an answer is true, and that the library keeps its promise.
 func (t *topic) judge(c *call) error {
+	if c.answer.Error == nil && c.answer.Values == nil && len(c.Commands) > 0 {
+		return fmt.Errorf(`the driver's answer to request %d has neither "error" nor "values"`, c.ID)
+	}
 	if c.answer.Error == nil && len(c.answer.Values) != len(c.Commands) && len(c.Commands) > 0 {
 		return t.demand(false, fmt.Sprintf("a false answer: %s", asJSON(c.answer.Values)),
 			fmt.Sprintf("an error, or %s", text.Plural(len(c.Commands), "value")))

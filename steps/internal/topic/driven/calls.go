@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/gate"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
@@ -16,7 +17,7 @@ import (
 // callPattern matches what the library is asked for: commands, how they are sent, and a key to watch.
 const callPattern = `(?:(a pipeline|a transaction) of )?` + step.Texts + `(?: that watches "([^"]*)")?`
 
-func (t *topic) callSteps() []step.Sentence {
+func (t *topic) libraryCallActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`the library reads every key`, t.readEveryKey),
 		step.Define(`the library sends `+callPattern, t.send),
@@ -37,6 +38,8 @@ const (
 	overlapAfter = 2 * time.Second
 	// recoveredAfter is how many calls must succeed in a row. A library may take its nodes in turn.
 	recoveredAfter = 5
+	// mostRefusals is how often a call is refused if it pauses for 50 ms each time, until callLimit.
+	mostRefusals = 300
 )
 
 // request returns the request for the captures of callPattern.
@@ -80,6 +83,11 @@ func (t *topic) perform(r protocol.Request) error {
 	c := t.begin(r)
 	if err := t.await(callLimit, c.isAnswered); err != nil {
 		return err
+	}
+	// A slow machine can keep a library below the rate at which the gates see it spin.
+	refused := slices.DeleteFunc(t.exchangesSince(c.sent), func(e gate.Exchange) bool { return !e.Reply.IsError() })
+	if len(refused) >= mostRefusals {
+		return t.demand(false, fmt.Sprintf("spinning: %d refusals in one call", len(refused)), wantPauses)
 	}
 	t.outcome = t.describe(c)
 	return t.faultsHaveHit()
@@ -146,7 +154,10 @@ func (t *topic) repeat(how, commands, watch string) error {
 	var failed *call
 	for first := len(t.calls); len(streak) < recoveredAfter; {
 		if time.Since(t.StepBegan) > t.Patience && len(streak) == 0 {
-			t.last, t.outcome = cmp.Or(failed, t.calls[first]), t.never()
+			if t.last.isAnswered() { // otherwise it hangs, which says more than an earlier error
+				t.last = cmp.Or(failed, t.last)
+			}
+			t.outcome = t.never()
 			return nil
 		}
 		c := t.begin(r)
@@ -208,7 +219,7 @@ func (t *topic) callSucceeds() error {
 	}
 	switch got := t.last.problem(); {
 	case t.outcome == t.never():
-		return t.demand(false, got+" for "+seconds(t.Patience)+t.advice("recovery"), "a client that recovers")
+		return t.demand(false, got+" after "+seconds(t.Patience), "a client that recovers")
 	case !t.last.isAnswered():
 		return t.demand(false, got+" in "+seconds(time.Since(t.last.sent)), wantSuccess)
 	default:
@@ -218,14 +229,6 @@ func (t *topic) callSucceeds() error {
 
 // never is the outcome of a library that has not recovered.
 func (t *topic) never() string { return "not in " + seconds(t.Patience) }
-
-// advice names the option that the driver gives for a subject.
-func (t *topic) advice(subject string) string {
-	if option := t.Library.Greeting.Options[subject]; option != "" {
-		return " (see the library's option " + option + ")"
-	}
-	return ""
-}
 
 func (t *topic) callFails() error {
 	if err := t.callEnds(); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
-func (t *topic) faultSteps() []step.Sentence {
+func (t *topic) gateActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`the next reply about key "([^"]*)" is lost`, func(key string) error {
 			return t.inject(gate.Fault{Key: key, LoseReply: true, Times: 1})

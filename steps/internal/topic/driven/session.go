@@ -21,7 +21,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
-func (t *topic) sessionSteps() []step.Sentence {
+func (t *topic) driverActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`the keys? `+step.Texts+` exists?`, t.writeKeys),
 		step.Define(`clients reach the nodes over IPv6`, func() error { return t.openGates("::1") }),
@@ -229,7 +229,7 @@ func (t *topic) take(line protocol.Line) error {
 	case line.ID == 0:
 		return t.takeEvent(line)
 	case line.ID < 0 || line.ID > len(t.calls) || t.calls[line.ID-1].isAnswered():
-		return fmt.Errorf("the driver has answered the id %d, which no open request has", line.ID)
+		return fmt.Errorf("the driver has answered the id %d, but no request with that id waits for an answer", line.ID)
 	}
 	c := t.calls[line.ID-1]
 	c.answer, c.answered = line, time.Now()
@@ -244,9 +244,11 @@ func (t *topic) driverError() error {
 	return t.process.Err()
 }
 
+const wantPauses = "pauses between attempts"
+
 func (t *topic) doesNotSpin() error {
 	if spinning := t.gates.Findings().Spinning; spinning.Count > 0 {
-		return t.demand(false, "spinning: "+spinning.First, "pauses between attempts")
+		return t.demand(false, "spinning: "+spinning.First, wantPauses)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
-func (t *topic) subscriptionSteps() []step.Sentence {
+func (t *topic) librarySubscriptionActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`the library listens to the shard channels? `+step.Texts, t.subscribe),
 		step.Define(`messages are published while a subscription is silent`, t.publishAgain),

@@ -42,7 +42,8 @@ type topic struct {
 func Steps(w *world.World) step.Topic {
 	t := &topic{World: w, channels: map[string]*channel{}}
 	return step.Topic{
-		Actions: slices.Concat(t.sessionSteps(), t.callSteps(), t.faultSteps(), t.wireSteps(), t.subscriptionSteps()),
+		Actions: slices.Concat(t.driverActions(), t.libraryCallActions(), t.gateActions(),
+			t.libraryTrafficActions(), t.librarySubscriptionActions()),
 	}
 }
 

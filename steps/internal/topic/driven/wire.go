@@ -11,8 +11,8 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/step"
 )
 
-// wireSteps look at the traffic since the last step began that called the library.
-func (t *topic) wireSteps() []step.Sentence {
+// libraryTrafficActions look at the traffic since the last step began that called the library.
+func (t *topic) libraryTrafficActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`no request of the library was redirected`, t.noneRedirected),
 		step.Define(`the library has sent ASKING wherever it followed ASK`, t.hasSentAsking),
