@@ -76,6 +76,7 @@ case "$1 $*" in
 "bench bench --"*) set -- "$@" --part serving --workload get --pipeline 1 --duration 3s --sweep=false ;;
 "bench bench gate"*) may=2 ;; # a gate may fail here, or be about what was not measured
 "run "*--rerun-failed*) may=1 ;;
+"run "*--client*) set -- "$@" --id library/address/1 ;;
 "run "*"--rung 7"*) set -- "$@" --id migration/ask/1 ;;
 "run "*addr:*) set -- "$@" --id setup/id/1 ;;
 "run "*) [[ "$*" == *--id* ]] || set -- "$@" --id redirection/moved/1 ;;

@@ -44,16 +44,15 @@ type Fault struct {
 
 // Injection is an active Fault.
 type Injection struct {
-	node *Node
-	rule *command.Injection
-	// stopRelay ends the relay of an ASK; otherwise it does nothing.
-	stopRelay func()
+	node  *Node
+	rule  *command.Injection
+	relay *relay // nil unless the error is ASK
 }
 
 // Inject makes the node reply to matching requests with an error, also after restarts. Requests from other nodes are
 // not affected.
 func (n *Node) Inject(f Fault) *Injection {
-	i := &Injection{node: n, stopRelay: n.relayFor(f.Error),
+	i := &Injection{node: n, relay: n.relayFor(f.Error),
 		rule: &command.Injection{Error: f.Error, Command: f.Command, Key: f.Key, Times: f.Times}}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -74,7 +73,9 @@ func (i *Injection) Hits() (hits int) {
 
 // Remove ends the fault.
 func (i *Injection) Remove() {
-	i.stopRelay()
+	if i.relay != nil {
+		i.relay.stop()
+	}
 	i.node.mu.Lock()
 	defer i.node.mu.Unlock()
 	i.node.injections = slices.DeleteFunc(i.node.injections, func(r *command.Injection) bool { return r == i.rule })

@@ -17,23 +17,31 @@ import (
 // relayLimit is how long a node waits for another to execute a request. It serves nobody else meanwhile.
 const relayLimit = time.Second
 
-// relayFor lets the node that an ASK error names pass the requests of that slot back to n, until stop is called.
-func (n *Node) relayFor(injected string) (stop func()) {
+// relay lets a node pass the requests of a slot back to the one that has sent an injected ASK.
+type relay struct {
+	engine.Relay
+	at *Node
+}
+
+// relayFor starts a relay at the node that an error names. It returns nil unless that is ASK to another node.
+func (n *Node) relayFor(injected string) *relay {
 	var number uint16
 	var addr string
 	_, err := fmt.Sscanf(injected, "ASK %d %s", &number, &addr)
 	nodes := n.cluster.Nodes()
 	i := slices.IndexFunc(nodes, func(other *Node) bool { return other.addr == addr })
 	if err != nil || i < 0 || nodes[i] == n {
-		return func() {}
+		return nil
 	}
-	relay := &engine.Relay{Slot: slot.Slot(number), Do: n.executeRelayed}
-	nodes[i].changeRelays(func(all []*engine.Relay) []*engine.Relay { return append(all, relay) })
-	return func() {
-		nodes[i].changeRelays(func(all []*engine.Relay) []*engine.Relay {
-			return slices.DeleteFunc(all, func(r *engine.Relay) bool { return r == relay })
-		})
-	}
+	r := &relay{engine.Relay{Slot: slot.Slot(number), Do: n.executeRelayed}, nodes[i]}
+	r.at.changeRelays(func(all []*engine.Relay) []*engine.Relay { return append(all, &r.Relay) })
+	return r
+}
+
+func (r *relay) stop() {
+	r.at.changeRelays(func(all []*engine.Relay) []*engine.Relay {
+		return slices.DeleteFunc(all, func(other *engine.Relay) bool { return other == &r.Relay })
+	})
 }
 
 func (n *Node) changeRelays(change func([]*engine.Relay) []*engine.Relay) {

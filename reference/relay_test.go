@@ -12,7 +12,8 @@ import (
 func TestInjectedAskIsAnswered(t *testing.T) {
 	for _, protocol := range []int{2, 3} {
 		c := reference.StartCluster(t, reference.Options{Config: map[string]string{"requirepass": "secret"}})
-		client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: c.Addrs(), Protocol: protocol, Password: "secret"})
+		client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: c.Addrs(), Protocol: protocol,
+			Password: "secret"})
 		defer client.Close()
 		ctx, owner, other := t.Context(), c.Nodes()[0], c.Nodes()[1]
 		must(t, client.HSet(ctx, "auk", "count", 1).Err())

@@ -59,7 +59,8 @@ func withClients(ctx context.Context, targets []*candidate, libraries []*driver.
 // columnOf describes a library on a target. missing is why its driver does not start, or nil.
 func columnOf(l *driver.Library, missing error, on reports.Target) reports.Target {
 	g := l.Greeting
-	on.Client = &reports.Client{Spec: l.Spec, Label: l.Label, Library: g.Library, Version: g.Version, Options: g.Options}
+	on.Client = &reports.Client{Spec: l.Spec, Label: l.Label, Library: g.Library, Version: g.Version,
+		Options: g.Options}
 	on.Name, on.Named = cmp.Or(l.Label, strings.TrimSpace(g.Library+" "+g.Version), l.Spec), true
 	if unavailable := (*target.Unavailable)(nil); errors.As(missing, &unavailable) {
 		on.Joined, on.Reason = false, unavailable.Reason

@@ -53,7 +53,7 @@ func TestEveryErrorOfTheMinimalClientIsCaught(t *testing.T) {
 			places <- struct{}{}
 			defer func() { <-places }()
 			result <- runClients(t, Options{Clients: []string{"minimal:defect=" + string(defect)}, IDs: []string{id},
-				Patience: 3 * time.Second, Once: true}).Results[0]
+				Patience: 3 * time.Second}).Results[0]
 		}()
 	}
 	for defect, result := range results {
@@ -74,8 +74,8 @@ func TestShippedDrivers(t *testing.T) {
 	for i := range ids {
 		ids[i] = "library/" + ids[i]
 	}
-	report := runClients(t, Options{Clients: slices.DeleteFunc(ClientNames(), func(n string) bool { return n == "minimal" }),
-		IDs: ids})
+	libraries := slices.DeleteFunc(ClientNames(), func(name string) bool { return name == "minimal" })
+	report := runClients(t, Options{Clients: libraries, IDs: ids})
 	for _, column := range report.Targets {
 		if column.Broken || column.Joined && column.Client.Version == "" {
 			t.Errorf("%s: %+v", column.Name, column)

@@ -165,7 +165,8 @@ func (l *ledger) close(e *entry) {
 	e.result.Verdict, e.result.Reason = e.verdict()
 	if f := (*verdict.Failure)(nil); l.judgesClient && e.result.Verdict == reports.Fail &&
 		!(errors.As(e.failed, &f) && f.OfClient) {
-		e.result.Verdict, e.result.Reason = reports.Inconclusive, "the cluster has failed, not the library: "+e.result.Reason
+		e.result.Verdict = reports.Inconclusive
+		e.result.Reason = "the cluster has failed, not the library: " + e.result.Reason
 	}
 	l.profile.Excuse(&e.result)
 	if e.result.Verdict != reports.Fail {

@@ -30,8 +30,8 @@ func TestLintSteps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ofLibraries, err := godog.TestSuite{Options: &godog.Options{FS: features.Libraries, Paths: []string{"."}}}.
-		RetrieveFeatures()
+	libraries := godog.TestSuite{Options: &godog.Options{FS: features.Libraries, Paths: []string{"."}}}
+	ofLibraries, err := libraries.RetrieveFeatures()
 	if err != nil {
 		t.Fatal(err)
 	}

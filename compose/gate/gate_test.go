@@ -210,7 +210,8 @@ func TestFindings(t *testing.T) {
 	}
 	talk(t, source, "GET bear")
 	found := gates.Findings()
-	counts := fmt.Sprint(found.MissingAsking.Count, found.RepeatedWrites.Count, found.WrongNode.Count, found.Spinning.Count)
+	counts := fmt.Sprint(found.MissingAsking.Count, found.RepeatedWrites.Count, found.WrongNode.Count,
+		found.Spinning.Count)
 	if counts != "1 1 1 0" || strings.Contains(found.String(), "secret") {
 		t.Error(found)
 	}

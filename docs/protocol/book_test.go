@@ -94,6 +94,9 @@ func scenarioIDs(t *testing.T) []string {
 			all = append(all, m[1])
 		}
 	}
+	for _, s := range Scenarios("library") {
+		all = append(all, s.ID)
+	}
 	if len(all) < 400 {
 		t.Fatalf("%d scenarios were found", len(all))
 	}

@@ -175,7 +175,8 @@ func (s *service) move(ctx context.Context, r request) (string, error) {
 		return "", fmt.Errorf("node %s cannot take slots: it is no primary, but %s", to.name, role)
 	}
 	if !r.Hold {
-		return fmt.Sprintf("moved slots %d-%d to %s", first, last, to.name), s.cluster.MoveSlots(ctx, to.Node, first, last)
+		return fmt.Sprintf("moved slots %d-%d to %s", first, last, to.name),
+			s.cluster.MoveSlots(ctx, to.Node, first, last)
 	}
 	m, err := s.cluster.BeginMove(ctx, to.Node, first, last)
 	if err != nil {

@@ -42,7 +42,8 @@ type caller struct{ address, tokenFile string }
 func (c *caller) add(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringVar(&c.address, "faults", "",
 		fmt.Sprintf("address of the cluster's --faults (default: $%s, or %s)", addressVariable, cli.FaultsAddress))
-	cmd.Flags().StringVar(&c.tokenFile, "token-file", "", "the cluster's file with tokens (default: $"+tokenVariable+")")
+	cmd.Flags().StringVar(&c.tokenFile, "token-file", "",
+		"the cluster's file with tokens (default: $"+tokenVariable+")")
 	return cmd
 }
 
@@ -130,7 +131,8 @@ func nodesCommand() *cobra.Command {
 			}
 			table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
 			for _, n := range all {
-				role := map[string]string{"primary": fmt.Sprintf(" with %d slots", n.Slots), "replica": " of " + n.ReplicaOf}
+				role := map[string]string{"primary": fmt.Sprintf(" with %d slots", n.Slots),
+					"replica": " of " + n.ReplicaOf}
 				fmt.Fprintf(table, "%s\t%s\t%s%s\n", n.Name, n.Address, n.Role, role[n.Role])
 			}
 			return table.Flush()

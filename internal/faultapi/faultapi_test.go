@@ -135,7 +135,8 @@ func TestBadRequests(t *testing.T) {
 	c := startCluster(t, "--replicas", "0")
 	for line, want := range map[string]string{
 		"kill A X": `there is no node "X"`, "move 5-1 A": `the slots "5-1"`, "move 16384 A": "up to 16383",
-		"failover A": "no running replica", "inject lost": "faults are lost-reply", "inject late-reply": "needs a delay",
+		"failover A": "no running replica", "inject lost": "faults are lost-reply",
+		"inject late-reply":  "needs a delay",
 		"inject ask --key k": "needs a key, and the node", "inject tryagain --times -1": "must not be negative",
 	} {
 		c.expect(line, "^error: .*"+want)

@@ -85,3 +85,11 @@ func policiesOf(id string, columns []Target, grid Grid) (rows []PolicyRow) {
 	}
 	return rows
 }
+
+// library returns the name of the library that a column judges, or "".
+func (t Target) library() string {
+	if t.Client == nil {
+		return ""
+	}
+	return t.Client.Library
+}

@@ -131,7 +131,9 @@ func pairTargets(base, now *Report) (pairs []targetPair, added, gone []string) {
 	before, after := joined(base), joined(now)
 	match := func(same func(a, b Target) bool) {
 		for i := 0; i < len(after); i++ {
-			at := slices.IndexFunc(before, func(t Target) bool { return same(t, after[i]) })
+			at := slices.IndexFunc(before, func(t Target) bool {
+				return t.library() == after[i].library() && same(t, after[i])
+			})
 			if at < 0 {
 				continue
 			}

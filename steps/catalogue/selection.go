@@ -87,7 +87,8 @@ func (sel Selection) UnknownIDs(all Catalogue) error {
 		one := Selection{IDs: []string{asked}}
 		if !slices.ContainsFunc(all, func(s *Scenario) bool { return one.HasID(s.ID) }) {
 			reason := fmt.Sprintf("no scenario has the id %q; `clusterspec list` shows all ids", asked)
-			if first, _, _ := strings.Cut(asked, "/"); first == "library" && !slices.Contains(all.idsAndPrefixes(), first) {
+			if first, _, _ := strings.Cut(asked, "/"); first == "library" &&
+				!slices.Contains(all.idsAndPrefixes(), first) {
 				reason = fmt.Sprintf("the scenarios of %q judge a client library: name one with --client", asked)
 			}
 			errs = append(errs, &UsageError{reason + suggestion(asked, all.idsAndPrefixes())})

@@ -35,7 +35,8 @@ func tell(line object) {
 func open(r request) (err error) {
 	options := rueidis.ClientOption{Username: r.User, Password: r.Password}
 	for _, seed := range r.Seeds {
-		options.InitAddress = append(options.InitAddress, net.JoinHostPort(seed["host"].(string), fmt.Sprint(seed["port"])))
+		addr := net.JoinHostPort(seed["host"].(string), fmt.Sprint(seed["port"]))
+		options.InitAddress = append(options.InitAddress, addr)
 	}
 	if r.Replicas {
 		options.SendToReplicas = func(c rueidis.Completed) bool { return c.IsReadOnly() }

@@ -81,7 +81,8 @@ func write(h history, can abilities) *script {
 		s.add(setup, "%s the cluster",
 			map[int]string{1: "1 controller manages", 3: "3 controllers manage"}[h.controllers])
 	}
-	s.add(setup, "audited clients write to %s in each of the slots %s%s", text.Plural(h.keys, "key"), list(slots), h.with())
+	s.add(setup, "audited clients write to %s in each of the slots %s%s", text.Plural(h.keys, "key"), list(slots),
+		h.with())
 	for _, round := range h.rounds {
 		s.writeRound(h.compatible(round, can))
 	}

@@ -137,7 +137,7 @@ func (n *nodes) exchange(addr string, requests ...[]string) (replies []wire.Valu
 		reply, err = conn.Receive(ctx)
 		replies = append(replies, reply)
 	}
-	if err != nil && (ctx.Err() == nil || n.defect != keepsLateConnection) {
+	if err != nil && (!errors.Is(err, context.DeadlineExceeded) || n.defect != keepsLateConnection) {
 		n.drop(addr)
 	}
 	return replies, true, err

@@ -55,7 +55,9 @@ tell({
     ...(probe.getNodeClientForKey ? ['watch'] : []),
     ...(major >= 6 ? ['timeout'] : []),
   ],
-  options: { recovery: major >= 5 ? 'defaults.socket.socketTimeout' : 'defaults.socket.reconnectStrategy' },
+  options: {
+    recovery: major >= 6 ? 'topologyRefreshOnReconnectionAttemptStrategy' : 'defaults.socket.reconnectStrategy',
+  },
 });
 require('readline').createInterface({ input: process.stdin })
   .on('line', (text) => {

@@ -198,7 +198,8 @@ func (t *topic) repeatWhileRedirected(command string) error {
 	for err == nil {
 		began := time.Now()
 		err = t.perform(r)
-		if t.since = began; err != nil || t.redirection() == "" || time.Since(t.StepBegan) > min(callLimit, t.Patience) {
+		if t.since = began; err != nil || t.redirection() == "" ||
+			time.Since(t.StepBegan) > min(callLimit, t.Patience) {
 			break
 		}
 		err = t.idle(retryPause)

@@ -52,12 +52,14 @@ const (
 	wantSuccess = "a call that succeeds"
 	wantEnd     = "a result or an error"
 	wantMessage = "a message on each channel"
+	wantRead    = "a read that this node answers"
 	wantRouting = "requests that go to the right node"
 )
 
 // DependsOnTime reports whether a stall may explain that a library has not done what a failure expected.
 func DependsOnTime(expected []string) bool {
-	return len(expected) == 0 || slices.Contains([]string{wantSuccess, wantEnd, wantMessage, wantRouting}, expected[0])
+	return len(expected) == 0 ||
+		slices.Contains([]string{wantSuccess, wantEnd, wantMessage, wantRead, wantRouting}, expected[0])
 }
 
 // demand is a check of the client. Any other check that fails is one of the cluster, and leaves the client unjudged.

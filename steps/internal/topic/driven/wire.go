@@ -95,8 +95,10 @@ func (t *topic) hasSentReadOnly() error {
 }
 
 func (t *topic) hasAnswered(name string) error {
-	read := t.first(func(e *gate.Exchange) bool { return e.Node == name && e.Command() == "get" && e.Executed() != nil })
-	return t.demand(read != "", "none", "a read that node "+name+" answers")
+	read := t.first(func(e *gate.Exchange) bool {
+		return e.Node == name && e.Command() == "get" && e.Executed() != nil
+	})
+	return t.demand(read != "", "none at node "+name, wantRead)
 }
 
 func (t *topic) hasLoggedIn() error {
@@ -114,7 +116,8 @@ func (t *topic) noteNumber(of, what string) error {
 	}
 	n := t.gates.Connections()
 	if of == "topology requests" {
-		n = len(slices.DeleteFunc(t.exchangesSince(t.since), func(e gate.Exchange) bool { return !e.AsksForTopology() }))
+		n = len(slices.DeleteFunc(t.exchangesSince(t.since),
+			func(e gate.Exchange) bool { return !e.AsksForTopology() }))
 	}
 	t.Checks++
 	t.Policies = append(t.Policies, reports.Policy{What: what, Outcome: fmt.Sprint(n)})
