@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/ports"
 )
 
@@ -38,7 +39,7 @@ type Server struct {
 
 // Start runs the redis-server on PATH with command line options, and waits until it replies. Unless the options start
 // with a configuration file, it saves nothing and listens on 127.0.0.1 only. If the test fails, the end of the log is
-// shown.
+// shown. Without a redis-server, the test is skipped.
 func Start(t testing.TB, options ...string) *Server {
 	t.Helper()
 	s, err := Try(t, t.TempDir(), options...)
@@ -52,9 +53,7 @@ func Start(t testing.TB, options ...string) *Server {
 // output.
 func Try(t testing.TB, dir string, options ...string) (*Server, error) {
 	t.Helper()
-	if _, err := exec.LookPath("redis-server"); err != nil {
-		t.Fatal("this test compares with a real server: install redis-server 7.0 or later, so that it is on PATH")
-	}
+	needs.Program(t, "redis-server")
 	const attempts = 5 // another process may take a port before the server binds it
 	var err error
 	for range attempts {
