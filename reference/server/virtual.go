@@ -2,11 +2,13 @@ package server
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/command"
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/node"
 )
@@ -59,7 +61,8 @@ func startInMemory(
 	log, port, began := newLogger(out, options), uint16(options.Int("port")), now()
 	saved, _ := disk.read(nodesConf) // there is none at the first start
 	life, err := startNode(disk, options, log, node.Config{Options: options, Port: port, BusPort: port + busPortOffset,
-		NodesConf: saved, Seed: seed, Now: clock.Instant{Wall: clock.Millis(began.UnixMilli())}})
+		NodesConf: saved, Seed: seed, Now: clock.Instant{Wall: clock.Millis(began.UnixMilli())},
+		Process: command.Process{RunID: fmt.Sprintf("%040x", seed)}})
 	if err != nil {
 		return nil, err
 	}

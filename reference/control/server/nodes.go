@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,6 +38,7 @@ type Credentials struct {
 type nodes struct {
 	login Credentials
 	seeds []string
+	dial  func(ctx context.Context, network, address string) (net.Conn, error) // nil: the usual way
 
 	mu      sync.Mutex
 	clients map[endpoint]*redis.Client
@@ -64,7 +66,7 @@ func (n *nodes) client(at endpoint) *redis.Client {
 	defer n.mu.Unlock()
 	if n.clients[at] == nil {
 		n.clients[at] = redis.NewClient(&redis.Options{
-			Addr: at.address, DB: at.database,
+			Addr: at.address, DB: at.database, Dialer: n.dial,
 			Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
 			Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1, // operations decide what is retried
 			DialTimeout: lookTimeout, ReadTimeout: time.Hour, ContextTimeoutEnabled: true, // each context has a timeout

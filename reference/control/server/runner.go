@@ -17,7 +17,7 @@ type runner struct {
 	agreement *agreement
 	nodes     *nodes
 	lanes     chan struct{}
-	alone     sync.Mutex // for work.Step.Alone
+	alone     chan struct{} // for work.Step.Alone
 	defect    work.Defect
 
 	mu      sync.Mutex
@@ -29,7 +29,7 @@ type runner struct {
 
 func newRunner(a *agreement, n *nodes, defect work.Defect) *runner {
 	return &runner{agreement: a, nodes: n, lanes: make(chan struct{}, lanesAtOnce), defect: defect,
-		running: map[string]bool{}}
+		alone: make(chan struct{}, 1), running: map[string]bool{}}
 }
 
 // run starts a goroutine for each active operation that has none. It returns when all of them have stopped.
@@ -117,8 +117,8 @@ func (r *runner) do(ctx context.Context, id string, step *work.Step) (err error)
 	case step.Lanes != nil:
 		r.runParallel(ctx, id, step.Lanes)
 	case step.Alone != nil:
-		r.alone.Lock()
-		defer r.alone.Unlock()
+		r.alone <- struct{}{}
+		defer func() { <-r.alone }()
 		r.follow(ctx, id, step.Alone)
 	default:
 		r.pause(ctx, id, step.Wait)

@@ -47,6 +47,10 @@ type Config struct {
 	Log     *slog.Logger
 	// Heard is called with the address for the other controllers once it is listening.
 	Heard func(address string)
+
+	// Tests in virtual time replace the network.
+	listen func(network, address string) (net.Listener, error)
+	dial   func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // takesCertificates reports whether clients may authenticate by certificate.
@@ -64,14 +68,17 @@ type Controller struct {
 
 // Run runs a controller until the context ends. It calls ready once it listens.
 func Run(ctx context.Context, config Config, ready func(address string)) error {
-	listener, err := net.Listen("tcp", config.Listen)
+	if config.listen == nil {
+		config.listen = net.Listen
+	}
+	listener, err := config.listen("tcp", config.Listen)
 	if err != nil {
 		return fmt.Errorf("cannot listen on the API address: %w", err)
 	}
 	defer listener.Close()
 	var others net.Listener
 	if config.Raft != "" {
-		if others, err = net.Listen("tcp", config.Raft); err != nil {
+		if others, err = config.listen("tcp", config.Raft); err != nil {
 			return fmt.Errorf("cannot listen on the Raft address: %w", err)
 		}
 		defer others.Close()
@@ -88,6 +95,7 @@ func Run(ctx context.Context, config Config, ready func(address string)) error {
 	config.Listen = listener.Addr().String()
 	c := &Controller{config: config, store: kept, nodes: newNodes(config.Seeds, config.Login),
 		peers: newPeers(config)}
+	c.nodes.dial = config.dial
 	defer c.nodes.close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

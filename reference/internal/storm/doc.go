@@ -7,6 +7,7 @@
 //	client.go    the load; request.go sends commands and reads replies
 //	world.go     the clock and the machines; network.go connects them
 //	views.go     what the nodes say about their cluster
+//	stage.go     machines and network without a history, for the tests of the controller
 //
 // It shares no code with the storm of the harness, which must not know the reference.
 package storm

@@ -29,6 +29,8 @@ type end struct {
 	other  *end
 	inbox  []packet
 	closed bool
+	isBus  bool
+	isHeld bool // nothing arrives, although the path is not cut
 	// These are for the end of a client.
 	receive func(data []byte)
 	lost    func()
@@ -45,16 +47,17 @@ func address(port int) netip.AddrPort {
 
 // connect opens a connection from an end to a port. connected is called if a node accepts it.
 func (w *world) connect(from *end, port int, connected func(local, remote netip.AddrPort)) {
-	kind, index := node.Client, port-firstPort
-	if index >= busPortOffset {
-		kind, index = node.BusIn, index-busPortOffset
+	kind, clientPort := node.Client, port
+	if port >= firstPort+busPortOffset {
+		kind, clientPort = node.BusIn, port-busPortOffset
 	}
-	if index < 0 || index >= len(w.machines) {
+	index := slices.IndexFunc(w.machines, func(m *machine) bool { return m.port == clientPort })
+	if index < 0 {
 		fail("a node connects only to nodes", "a connection to port %d", port)
 	}
 	const anyPort = 50000
 	to := &end{world: w, owner: w.machines[index], other: from}
-	from.world, from.other = w, to
+	from.world, from.other, from.isBus = w, to, kind == node.BusIn
 	w.network.ends = append(slices.DeleteFunc(w.network.ends, func(e *end) bool { return e.closed }), from, to)
 	to.expect(func() {
 		if !to.owner.isUp {
@@ -85,7 +88,7 @@ func (e *end) expect(arrive func()) {
 func (e *end) deliver() {
 	w, m := e.world, e.owner
 	for len(e.inbox) > 0 && e.inbox[0].at <= w.now && !e.closed && !w.network.cut[path{e.other.owner, m}] &&
-		(m == nil || !m.isPaused) {
+		(m == nil || !m.isPaused) && !e.isHeld {
 		next := e.inbox[0]
 		e.inbox = e.inbox[1:]
 		if next.arrive(); m != nil && m.isUp {

@@ -45,16 +45,21 @@ func newWorld(c cluster, seed uint64, result *Result) *world {
 	w := &world{cluster: c, chance: rand.New(rand.NewPCG(seed, 1)), result: result, digest: fnv.New64a()}
 	w.operator = &caller{w, map[*machine]*end{}}
 	w.network.heal()
-	epoch := time.UnixMilli(1_800_000_000_000)
 	for i := range c.primaries * (1 + c.replicas) {
-		m := &machine{world: w, port: firstPort + i, name: string(rune('A' + i%c.primaries))}
+		m := w.addMachine(string(rune('A' + i%c.primaries)))
 		if i >= c.primaries {
 			m.name += strconv.Itoa(i / c.primaries)
 		}
-		m.Virtual = server.NewVirtual(func() time.Time { return epoch.Add(w.now) }, w.chance, m)
-		w.machines = append(w.machines, m)
 	}
 	return w
+}
+
+func (w *world) addMachine(name string) *machine {
+	epoch := time.UnixMilli(1_800_000_000_000)
+	m := &machine{world: w, port: firstPort + len(w.machines), name: name}
+	m.Virtual = server.NewVirtual(func() time.Time { return epoch.Add(w.now) }, w.chance, m)
+	w.machines = append(w.machines, m)
+	return m
 }
 
 // note adds a line to the story of the history.
@@ -141,8 +146,8 @@ type machine struct {
 	turns                     int           // that were planned; only the last one takes place
 }
 
-func (m *machine) start() {
-	if err := m.Start(m.world.arguments(m.port)); err != nil {
+func (m *machine) start(options ...string) {
+	if err := m.Start(append(m.world.arguments(m.port), options...)); err != nil {
 		fail("a node starts with its files", "node %s: %v", m.name, err)
 	}
 	n, _ := m.Node()
@@ -176,7 +181,7 @@ func (m *machine) turn() {
 		return
 	}
 	n, _ := m.Node()
-	if m.isReplica && !n.IsReplica() {
+	if m.isReplica && !n.IsReplica() && m.world.round.shards != nil { // a Stage has no rounds
 		m.world.promoted(m)
 	}
 	m.isReplica = n.IsReplica()
