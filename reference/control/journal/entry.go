@@ -47,6 +47,10 @@ type Ask struct {
 	TakeBack *bool  `json:"take_back,omitempty"`
 	Advice   string `json:"advice,omitempty"` // why that is impossible
 	Force    bool   `json:"force,omitempty"`  // go on in spite of risks
+	// DropKeysOf has further ids for Spec.DropKeysOf, separated by commas.
+	DropKeysOf string `json:"drop_keys_of,omitempty"`
+	// Alone refuses to take up a failed operation while another one is in its way. Older entries lack it.
+	Alone bool `json:"alone,omitempty"`
 }
 
 // Progress is what was done since the last entry.
@@ -64,6 +68,8 @@ type Progress struct {
 // Trouble is the error that holds an operation up while it retries.
 type Trouble struct {
 	Error string `json:"error"`
+	// Waiting says that it is no failure, and may take any time.
+	Waiting bool `json:"waiting,omitempty"`
 }
 
 // Note is something that an operation has found out on its way. Unlike Progress, it is no success.
@@ -101,8 +107,10 @@ type Plan struct {
 
 // Risk is something that would make an operation fail or do harm.
 type Risk struct {
-	Kind   string `json:"kind" enum:"memory,large-key,version,database,stray-keys,permission,writes,functions,users,open-slots"`
+	Kind   string `json:"kind" enum:"memory,large-key,version,database,stray-keys,permission,writes,functions,users,open-slots,modules,members,last-copy,not-ready,primary-down,unchecked"`
 	Detail string `json:"detail"`
+	// DropKeysOf is set if keys would be lost.
+	DropKeysOf string `json:"drop_keys_of,omitempty" doc:"Id of the node whose keys would be lost; force does not accept that, only drop_keys_of with this id"`
 }
 
 // Controller is a member of the group.

@@ -101,6 +101,11 @@ func (j *Journal) apply(index uint64, entry Entry) (*Operation, error) {
 	if old == nil {
 		return nil, refuse(404, "there is no operation %q", entry.Operation)
 	}
+	if ask := entry.Ask; ask != nil && ask.Alone && old.State == Failed {
+		if err := j.conflict(&old.Spec); err != nil {
+			return old, err
+		}
+	}
 	op := old.clone()
 	if err := op.take(entry); err != nil {
 		return old, err

@@ -21,6 +21,7 @@ const (
 	Failover  Kind = "failover"
 	Formation Kind = "formation"
 	Rolling   Kind = "rolling"
+	Replicate Kind = "replicate"
 )
 
 // State is the progress of an operation.
@@ -78,6 +79,10 @@ type Spec struct {
 	RollbackOf    string            `json:"rollback_of,omitempty"`
 	Force         bool              `json:"force,omitempty"`     // go on in spite of risks
 	Temporary     bool              `json:"temporary,omitempty"` // do not write Config to configuration files
+	// DropKeysOf has the ids of the nodes whose keys the user has given up.
+	DropKeysOf []string `json:"drop_keys_of,omitempty"`
+	// Cluster has the ids of some members at the time of the request, by which the cluster is recognized.
+	Cluster []string `json:"cluster,omitempty"`
 }
 
 // Founder is a node that a new cluster is formed of.
@@ -217,7 +222,9 @@ func (o *Operation) take(entry Entry) error {
 		o.proceed(entry.Progress)
 	case entry.Trouble != nil:
 		o.LastError = entry.Trouble.Error
-		if o.Since == nil {
+		if entry.Trouble.Waiting {
+			o.Since = nil
+		} else if o.Since == nil {
 			o.Since = &entry.Time
 		}
 	case entry.Note != nil:
@@ -276,9 +283,12 @@ func (o *Operation) applyAsk(ask *Ask) error {
 		Paused:     {Running},
 		Cancelling: {Running, Paused, Holding, Failed},
 	}
+	o.Force = o.Force || ask.Force
+	if ask.DropKeysOf != "" {
+		o.DropKeysOf = slices.Concat(o.DropKeysOf, strings.Split(ask.DropKeysOf, ","))
+	}
 	if ask.State != "" {
 		if ask.State == o.State {
-			o.Force = o.Force || ask.Force
 			return nil
 		}
 		if !slices.Contains(allowed[ask.State], o.State) {
@@ -287,7 +297,6 @@ func (o *Operation) applyAsk(ask *Ask) error {
 		o.State = ask.State
 		o.Ended, o.Advice, o.Since = nil, "", nil
 	}
-	o.Force = o.Force || ask.Force
 	if ask.TakeBack != nil {
 		o.TakeBack, o.Advice = *ask.TakeBack, ask.Advice
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"maps"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // announcement is a connection to the target of a move, whose name has the id of the operation.
@@ -15,30 +13,28 @@ type announcement struct{ address, operation string }
 // tell their open slots from abandoned ones. The connections end with the operation, or with this controller.
 func (c *Controller) announce(ctx context.Context) {
 	const refresh = time.Second // a target may restart or fail over
-	open := map[announcement]*redis.Client{}
-	for named := (time.Time{}); ctx.Err() == nil; {
+	open := map[announcement]*named{}
+	for shown := (time.Time{}); ctx.Err() == nil; {
 		wanted, changed := c.announcements()
-		maps.DeleteFunc(open, func(a announcement, client *redis.Client) bool {
+		maps.DeleteFunc(open, func(a announcement, conn *named) bool {
 			if !wanted[a] {
-				client.Close()
+				conn.close(ctx)
 			}
 			return !wanted[a]
 		})
-		due := time.Since(named) >= refresh
+		due := time.Since(shown) >= refresh
 		for a := range wanted {
 			if open[a] != nil && !due {
 				continue
 			}
 			if open[a] == nil {
-				options := *c.nodes.client(endpoint{address: a.address}).Options()
-				options.PoolSize, options.ReadTimeout = 1, lookTimeout
-				open[a] = redis.NewClient(&options)
+				open[a] = c.nodes.newNamed(endpoint{address: a.address}, "clusterspec-control:"+a.operation)
 			}
 			// the operation does not depend on it, so neither on the permission
-			_ = open[a].Do(ctx, "CLIENT", "SETNAME", "clusterspec-control:"+a.operation).Err()
+			_ = open[a].show(ctx)
 		}
 		if due {
-			named = time.Now()
+			shown = time.Now()
 		}
 		var again <-chan time.Time // nil: wait for the journal to change
 		if len(wanted) > 0 {
@@ -50,8 +46,8 @@ func (c *Controller) announce(ctx context.Context) {
 		case <-again:
 		}
 	}
-	for _, client := range open {
-		client.Close()
+	for _, conn := range open {
+		conn.close(ctx)
 	}
 }
 

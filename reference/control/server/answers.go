@@ -24,6 +24,7 @@ type Info struct {
 	Memory          int64    `json:"memory"`
 	Agree           bool     `json:"agree" doc:"Whether all reachable nodes report the same topology"`
 	Disagreements   []string `json:"disagreements"`
+	Strangers       []string `json:"strangers,omitempty" doc:"Nodes of other clusters that answer at the address of a member"`
 	Distribution    Spread   `json:"distribution" doc:"Slots per primary"`
 }
 

@@ -110,7 +110,9 @@ func digest(path string, body any) string {
 
 func (c *Controller) clusterAPI(api huma.API) {
 	get(api, "/cluster/info", "Get the state of the cluster", func(context.Context, *struct{}) (*InfoAnswer, error) {
-		info := infoOf(c.nodes.last())
+		s := c.nodes.lastSight()
+		info := infoOf(s.Cluster)
+		info.Strangers = s.strangers
 		return &InfoAnswer{ETag: `"` + info.Tag + `"`, Body: info}, nil
 	})
 	get(api, "/cluster/nodes", "List all nodes", func(_ context.Context, in *struct {

@@ -101,7 +101,7 @@ func zoneIn(zones map[string]string, address string) string {
 
 // zoneOf asks a node for its availability-zone, an option that many servers lack.
 func (c *Controller) zoneOf(ctx context.Context, address string) string {
-	replies, err := c.nodes.send(ctx, address, [][]string{{"CONFIG", "GET", "availability-zone"}})
+	replies, err := c.nodes.ask(ctx, address, []string{"CONFIG", "GET", "availability-zone"})
 	if err != nil || len(replies[0].List) != 2 {
 		return ""
 	}

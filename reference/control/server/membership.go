@@ -11,7 +11,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
-	"github.com/clusterspec/clusterspec/reference/control/plan"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
@@ -24,6 +23,11 @@ type NewNode struct {
 // Takeover says how a replica takes over.
 type Takeover struct {
 	Mode string `json:"mode,omitempty" enum:"planned,force,takeover" doc:"planned loses no writes; force works without the primary, takeover also without the votes of other primaries: use them only if these nodes are lost"`
+}
+
+// newPrimary is the primary that a member is to replicate.
+type newPrimary struct {
+	ReplicaOf string `json:"replica_of" minLength:"1" doc:"Id or address of the primary"`
 }
 
 // Founding is the nodes of a new cluster.
@@ -47,6 +51,8 @@ func (c *Controller) membershipAPI(api huma.API) {
 	write(api, http.MethodDelete, "/cluster/nodes/{node_id}", "Remove a node from the cluster", c.removeNode)
 	write(api, http.MethodPost, "/cluster/nodes/{node_id}/failover", "Make a replica replace its primary",
 		c.failover)
+	write(api, http.MethodPost, "/cluster/nodes/{node_id}/replicate",
+		"Make a member without slots the replica of a primary", c.replicate)
 	write(api, http.MethodPost, "/cluster/formation", "Create a cluster from empty nodes",
 		c.formation)
 	write(api, http.MethodPost, "/cluster/rolling",
@@ -126,14 +132,9 @@ func (c *Controller) addNode(ctx context.Context, in *struct {
 		return nil, newProblem(http.StatusConflict, in.Body.Address+" is in the cluster already, as "+node.ID)
 	}
 	if in.Body.ReplicaOf != "" {
-		primary, err := findNode(seen, in.Body.ReplicaOf, http.StatusUnprocessableEntity)
-		if err != nil {
+		if spec.ReplicaOf, err = findPrimary(seen, in.Body.ReplicaOf); err != nil {
 			return nil, err
 		}
-		if !primary.IsPrimary() {
-			return nil, newProblem(http.StatusUnprocessableEntity, primary.Address+" is a replica itself")
-		}
-		spec.ReplicaOf = primary.ID
 	}
 	found, err := c.unclusteredNode(ctx, in.Body.Address)
 	if err != nil {
@@ -144,6 +145,50 @@ func (c *Controller) addNode(ctx context.Context, in *struct {
 	}
 	spec.Node, spec.Address, spec.Bus = found.ID, found.Address, found.Bus
 	return c.start(ctx, seen, spec, in.Start, sum)
+}
+
+// findPrimary returns the id of the node that is to get a replica.
+func findPrimary(seen *topology.Cluster, name string) (id string, err error) {
+	primary, err := findNode(seen, name, http.StatusUnprocessableEntity)
+	if err != nil {
+		return "", err
+	}
+	if !primary.IsPrimary() {
+		return "", newProblem(http.StatusUnprocessableEntity, primary.Address+" is a replica itself")
+	}
+	return primary.ID, nil
+}
+
+func (c *Controller) replicate(ctx context.Context, in *struct {
+	Start
+	ID   string `path:"node_id"`
+	Body newPrimary
+}) (*Accepted, error) {
+	sum := digest("replicate", []any{in.ID, in.Body})
+	if c.repeats(in.Key) {
+		return c.repeated(in.Key, sum)
+	}
+	seen, err := c.queryCluster(ctx)
+	if err != nil {
+		return nil, err
+	}
+	node, err := findNode(seen, in.ID, http.StatusNotFound)
+	if err != nil {
+		return nil, err
+	}
+	primary, err := findPrimary(seen, in.Body.ReplicaOf)
+	switch {
+	case err != nil:
+		return nil, err
+	case primary == node.ID:
+		return nil, newProblem(http.StatusUnprocessableEntity, node.Address+" cannot be its own replica")
+	case !node.Answers:
+		return nil, newProblem(http.StatusConflict, node.Trouble)
+	case !node.Slots.Empty():
+		return nil, newProblem(http.StatusConflict,
+			fmt.Sprintf("%s owns %d slots: drain it first", node.Address, node.Slots.Count()))
+	}
+	return c.start(ctx, seen, journal.Spec{Kind: journal.Replicate, Node: node.ID, ReplicaOf: primary}, in.Start, sum)
 }
 
 func (c *Controller) removeNode(ctx context.Context, in *struct {
@@ -171,11 +216,11 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 		spec.Mode = journal.Lost
 	}
 	if slots := seen.SlotsOf(node.ID); !slots.Empty() && !node.Answers {
-		if replicas := slices.DeleteFunc(seen.Replicas(node.ID),
-			func(m *topology.Member) bool { return !m.Answers }); len(replicas) > 0 {
+		replicas := slices.DeleteFunc(seen.Replicas(node.ID), func(m *topology.Member) bool { return m.Stats.Keys == 0 })
+		if len(replicas) > 0 && in.DropKeysOf == "" {
 			return nil, newProblem(http.StatusConflict, fmt.Sprintf(
 				"%s owns %d slots and does not answer; its replica %s has their keys: wait until it takes over, or "+
-					"start that with POST /cluster/nodes/%s/failover",
+					"start that with POST /cluster/nodes/%s/failover and the mode force",
 				seen.Name(node.ID), slots.Count(), replicas[0].Address, replicas[0].ID))
 		}
 		if !in.Lost {
@@ -190,7 +235,7 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 				fmt.Sprintf("%s owns %d slots: add ?drain=true to move them to the other primaries first", node.Address,
 					slots.Count()))
 		}
-		spec.Moves = movesOf(seen, plan.Drain(weightedNodes(seen, nil), node.ID))
+		spec.Moves = movesOf(seen, c.drain(weightedNodes(seen, nil), node.ID))
 		if len(spec.Moves) == 0 {
 			return nil, newProblem(http.StatusConflict,
 				"there is no other primary that could take the slots of "+node.Address)
@@ -218,13 +263,21 @@ func (c *Controller) failover(ctx context.Context, in *struct {
 			return nil, newProblem(http.StatusConflict,
 				node.Address+" is a primary without replicas: no node can take over")
 		}
-		node = slices.MaxFunc(replicas, func(a, b *topology.Member) int { return int(a.Stats.Offset - b.Stats.Offset) })
+		node = slices.MaxFunc(replicas, byRecency)
 	}
-	spec := journal.Spec{Kind: journal.Failover, Node: node.ID}
+	spec := journal.Spec{Kind: journal.Failover, Node: node.ID, ReplicaOf: node.Primary}
 	if in.Body != nil && in.Body.Mode != "planned" {
 		spec.Mode = in.Body.Mode
 	}
 	return c.start(ctx, seen, spec, in.Start, digest("failover", []any{in.ID, in.Body}))
+}
+
+// byRecency compares replicas. The offset of one without a link may be that of other data.
+func byRecency(a, b *topology.Member) int {
+	rank := func(m *topology.Member) []int64 {
+		return []int64{map[bool]int64{true: 1}[m.Stats.LinkUp], min(m.Stats.Keys, 1), m.Stats.Offset}
+	}
+	return slices.Compare(rank(a), rank(b))
 }
 
 func (c *Controller) formation(ctx context.Context, in *struct {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 )
@@ -43,8 +44,10 @@ type nodes struct {
 	mu      sync.Mutex
 	clients map[endpoint]*redis.Client
 	via     map[string]string // by node id: the address where it last answered
-	seen    *topology.Cluster
-	merged  []*topology.View // the views that seen was merged from
+	sight   *sight            // the latest
+	merged  []*topology.View  // the views that it was merged from
+
+	grave chan struct{} // is held from the view for a grave step until that is done
 
 	reading sync.Mutex
 	reader  *topology.Reader
@@ -52,29 +55,49 @@ type nodes struct {
 
 func newNodes(seeds []string, login Credentials) *nodes {
 	return &nodes{login: login, seeds: seeds, clients: map[endpoint]*redis.Client{}, via: map[string]string{},
-		seen: topology.Merge(nil), reader: topology.NewReader(maphash.MakeSeed())}
+		sight: &sight{View: rule.View{Cluster: topology.Merge(nil)}}, grave: make(chan struct{}, 1),
+		reader: topology.NewReader(maphash.MakeSeed())}
 }
 
 // endpoint is a database of a node.
 type endpoint struct {
 	address  string
 	database int
+	id       string // that the node at the address must have; empty for any
 }
 
 func (n *nodes) client(at endpoint) *redis.Client {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.clients[at] == nil {
-		n.clients[at] = redis.NewClient(&redis.Options{
-			Addr: at.address, DB: at.database, Dialer: n.dial,
-			Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
-			Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1, // operations decide what is retried
-			DialTimeout: lookTimeout, ReadTimeout: time.Hour, ContextTimeoutEnabled: true, // each context has a timeout
-			PoolSize: 32, MaxIdleConns: 4, ReadBufferSize: buffer, WriteBufferSize: buffer,
-			PipelineReadBufferSize: buffer, PipelineWriteBufferSize: buffer,
-		})
+		n.clients[at] = redis.NewClient(n.options(at))
 	}
 	return n.clients[at]
+}
+
+func (n *nodes) options(at endpoint) *redis.Options {
+	options := &redis.Options{
+		Addr: at.address, DB: at.database, Dialer: n.dial,
+		Username: n.login.User, Password: n.login.Password, TLSConfig: n.login.TLS,
+		Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1, // operations decide what is retried
+		DialTimeout: lookTimeout, ReadTimeout: time.Hour, ContextTimeoutEnabled: true, // each context has a timeout
+		PoolSize: 32, MaxIdleConns: 4, ReadBufferSize: buffer, WriteBufferSize: buffer,
+		PipelineReadBufferSize: buffer, PipelineWriteBufferSize: buffer,
+	}
+	if at.id != "" { // another node can only take an address on a new connection
+		options.OnConnect = func(ctx context.Context, conn *redis.Conn) error {
+			listed, err := conn.ClusterNodes(ctx).Result()
+			if err != nil {
+				return err
+			}
+			view, err := topology.ParseView(listed, at.address)
+			if err == nil && view.Self != at.id {
+				return fmt.Errorf("another node answers at %s: %s", at.address, view.Self)
+			}
+			return err
+		}
+	}
+	return options
 }
 
 func (n *nodes) close() {
@@ -85,28 +108,21 @@ func (n *nodes) close() {
 	}
 }
 
-// last is the cluster as last seen.
-func (n *nodes) last() *topology.Cluster {
+// endpointOf returns where a member is reached, or the address that is given in its place.
+func (n *nodes) endpointOf(node string) endpoint {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.seen
-}
-
-// sendCommands sends commands to a node of the cluster, given by id or address.
-func (n *nodes) sendCommands(ctx context.Context, node string, commands [][]string) ([]work.Reply, error) {
-	return n.do(ctx, &work.Step{Node: node, Commands: commands})
-}
-
-// do sends the commands of a step.
-func (n *nodes) do(ctx context.Context, step *work.Step) ([]work.Reply, error) {
-	at := endpoint{address: step.Node, database: step.Database}
-	n.mu.Lock()
-	if via := n.via[step.Node]; via != "" {
-		at.address = via
-	} else if member := n.seen.Node(step.Node); member != nil {
-		at.address = member.Address
+	if via := n.via[node]; via != "" {
+		return endpoint{address: via, id: node}
+	} else if member := n.sight.Node(node); member != nil {
+		return endpoint{address: member.Address, id: node}
 	}
-	n.mu.Unlock()
+	return endpoint{address: node}
+}
+
+// transmit sends the commands of a step. Only guard.go calls it.
+func (n *nodes) transmit(ctx context.Context, at endpoint, step *work.Step) ([]work.Reply, error) {
+	at.database = step.Database
 	timeout := cmp.Or(step.Timeout, commandTimeout)
 	switch {
 	case !isComplete(at.address):
@@ -142,11 +158,6 @@ func (n *nodes) sendApart(
 	}
 	all.Wait()
 	return replies, cmp.Or(failures...)
-}
-
-// send sends commands to the node at an address.
-func (n *nodes) send(ctx context.Context, address string, commands [][]string) ([]work.Reply, error) {
-	return n.sendTo(ctx, endpoint{address: address}, commandTimeout, commands)
 }
 
 // sendTo sends commands as one pipeline. After an error some of them may have been carried out.
@@ -220,4 +231,28 @@ func reply(value any, err error) work.Reply {
 		return work.Reply{List: list}
 	}
 	return work.Reply{}
+}
+
+// named is a connection whose name tells others, in the node's CLIENT LIST, what this controller does.
+type named struct {
+	client *redis.Client
+	name   string
+}
+
+func (n *nodes) newNamed(at endpoint, name string) *named {
+	options := n.options(at)
+	options.PoolSize, options.ReadTimeout = 1, lookTimeout
+	return &named{redis.NewClient(options), name}
+}
+
+// show connects if need be, and sets the name.
+func (c *named) show(ctx context.Context) error {
+	return c.client.Do(ctx, "CLIENT", "SETNAME", c.name).Err()
+}
+
+// close takes the name back first, since the node may notice only later that the connection has ended.
+func (c *named) close(ctx context.Context) {
+	c.name = ""
+	_ = c.show(ctx)
+	c.client.Close()
 }

@@ -11,7 +11,7 @@ func TestRepliesDoNotShowThePassword(t *testing.T) {
 	server := oracle.Start(t, "--requirepass", "hunter2", "--rename-command", "MIGRATE", "hidden")
 	n := newNodes(nil, Credentials{Password: "hunter2"})
 	defer n.close()
-	replies, err := n.send(t.Context(), server.Addr(),
+	replies, err := n.sendTo(t.Context(), endpoint{address: server.Addr()}, commandTimeout,
 		[][]string{{"MIGRATE", "127.0.0.1", "1", "", "0", "1", "KEYS", "a"}})
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -47,16 +48,10 @@ func (c *Controller) operationsAPI(api huma.API) {
 	} {
 		write(api, http.MethodPost, "/operations/{id}/"+ask.verb, ask.summary,
 			func(ctx context.Context, in *OperationPath) (*Accepted, error) {
-				return c.ask(ctx, in.ID, journal.Ask{State: ask.state})
+				return c.ask(ctx, in.ID, journal.Ask{State: ask.state, Alone: true})
 			})
 	}
-	write(api, http.MethodPost, "/operations/{id}/resume", "Resume a paused or failed operation",
-		func(ctx context.Context, in *struct {
-			OperationPath
-			Force bool `query:"force" doc:"Go on in spite of the target's maxmemory and the size of keys"`
-		}) (*Accepted, error) {
-			return c.ask(ctx, in.ID, journal.Ask{State: journal.Running, Force: in.Force})
-		})
+	write(api, http.MethodPost, "/operations/{id}/resume", "Resume a paused or failed operation", c.resume)
 	write(api, http.MethodPost, "/operations/{id}/rollback",
 		"Move the slots of an operation back, as a new operation", c.rollback)
 }
@@ -78,6 +73,34 @@ func (c *Controller) ask(ctx context.Context, id string, ask journal.Ask) (*Acce
 		return nil, problemOf(err)
 	}
 	return accepted(op, nil)
+}
+
+// resume asks the rule again, since the cluster may have changed in any way.
+func (c *Controller) resume(ctx context.Context, in *struct {
+	OperationPath
+	Force      bool   `query:"force" doc:"Go on in spite of risks"`
+	DropKeysOf string `query:"drop_keys_of" doc:"Ids or addresses of nodes, separated by commas, whose keys may be lost although no other node has them"`
+}) (*Accepted, error) {
+	op, err := c.find(in.ID)
+	if err != nil {
+		return nil, err
+	}
+	seen, err := c.queryCluster(ctx)
+	if err != nil {
+		return nil, err
+	}
+	dropped, err := nodesIn(seen, in.DropKeysOf)
+	if err != nil {
+		return nil, err
+	}
+	if resumed := *op; op.State == journal.Paused || op.State == journal.Failed {
+		resumed.Force, resumed.DropKeysOf = op.Force || in.Force, slices.Concat(op.DropKeysOf, dropped)
+		if err := refuse(c.foresee(ctx, &resumed), resumed.Spec); err != nil {
+			return nil, err
+		}
+	}
+	return c.ask(ctx, in.ID,
+		journal.Ask{State: journal.Running, Force: in.Force, DropKeysOf: strings.Join(dropped, ","), Alone: true})
 }
 
 // rollback moves back what an operation has moved. A running operation is cancelled first, since a slot whose keys are
@@ -121,7 +144,8 @@ func (c *Controller) rollback(ctx context.Context, in *struct {
 // reverse is the operation that undoes another one. A primary that gave its last slot away has become a replica, and
 // must be made a primary again first.
 func reverse(seen *topology.Cluster, op *journal.Operation) (journal.Spec, error) {
-	spec := journal.Spec{Kind: journal.Migrate, RollbackOf: op.ID, KeysPerSecond: op.KeysPerSecond, Force: op.Force}
+	spec := journal.Spec{Kind: journal.Migrate, RollbackOf: op.ID, KeysPerSecond: op.KeysPerSecond, Force: op.Force,
+		Cluster: op.Cluster}
 	for _, moved := range op.Moved {
 		away := topology.Slots{}
 		for slot := range moved.Slots.All() {

@@ -140,7 +140,7 @@ func (c *Controller) makePlan(ctx context.Context, in *struct{ Body Wish }) (*Pl
 		if err != nil {
 			return nil, err
 		}
-		if moves = plan.Drain(nodes, node.ID); len(moves) == 0 && !seen.SlotsOf(node.ID).Empty() {
+		if moves = c.drain(nodes, node.ID); len(moves) == 0 && !seen.SlotsOf(node.ID).Empty() {
 			return nil, newProblem(http.StatusConflict,
 				"there is no other primary that could take the slots of "+node.Address)
 		}
@@ -164,15 +164,30 @@ func (c *Controller) makePlan(ctx context.Context, in *struct{ Body Wish }) (*Pl
 	now := time.Now().UTC()
 	made := &journal.Plan{ID: "plan-" + strconv.FormatInt(now.UnixNano(), 36), Tag: seen.Tag(), Created: now,
 		Moves: movesOf(seen, moves)}
-	found, err := c.examine(ctx, seen, journal.Spec{Kind: journal.Migrate, Moves: made.Moves})
+	objections, _, err := c.examine(ctx, seen, journal.Spec{Kind: journal.Migrate, Moves: made.Moves})
 	if err != nil {
 		return nil, err
 	}
-	made.Risks = found.Risks
+	made.Risks = risksOf(objections)
 	if _, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Plan: made}); err != nil {
 		return nil, problemOf(err)
 	}
 	return planAnswer(seen, made), nil
+}
+
+// drain plans the moves that empty a node. Nodes that were drained before get nothing, unless there are no others.
+func (c *Controller) drain(nodes []plan.Node, id string) []plan.Move {
+	operations, _ := c.agreement.operations()
+	wasDrained := func(node plan.Node) bool {
+		return node.Slots.Empty() && slices.ContainsFunc(operations, func(op *journal.Operation) bool {
+			return op.RollbackOf == "" &&
+				slices.ContainsFunc(op.Moved, func(moved journal.Moved) bool { return moved.From == node.ID })
+		})
+	}
+	if moves := plan.Drain(slices.DeleteFunc(slices.Clone(nodes), wasDrained), id); len(moves) > 0 {
+		return moves
+	}
+	return plan.Drain(nodes, id)
 }
 
 // weightedNodes lists the primaries that answer, with their slots and weights; the default weight is 1.
@@ -233,7 +248,7 @@ func (c *Controller) cost(
 
 // keysIn counts the keys of slots on a node, in all databases.
 func (c *Controller) keysIn(ctx context.Context, node string, slots topology.Slots) (map[int]int64, error) {
-	info, err := c.nodes.sendCommands(ctx, node, [][]string{{"INFO", "keyspace"}})
+	info, err := c.nodes.ask(ctx, node, []string{"INFO", "keyspace"})
 	if err != nil {
 		return nil, err
 	}
@@ -243,7 +258,7 @@ func (c *Controller) keysIn(ctx context.Context, node string, slots topology.Slo
 		for slot := range slots.All() {
 			step.Commands = append(step.Commands, []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot)})
 		}
-		replies, err := c.nodes.do(ctx, step)
+		replies, err := c.nodes.read(ctx, step)
 		if err != nil {
 			return nil, err
 		}
@@ -256,8 +271,8 @@ func (c *Controller) keysIn(ctx context.Context, node string, slots topology.Slo
 
 // loadOf reads CLUSTER SLOT-STATS: for each slot, names and figures in turn.
 func (c *Controller) loadOf(ctx context.Context, primary *topology.Member, cost *[topology.SlotCount]float64) error {
-	replies, err := c.nodes.sendCommands(ctx, primary.ID,
-		[][]string{{"CLUSTER", "SLOT-STATS", "SLOTSRANGE", "0", strconv.Itoa(topology.SlotCount - 1)}})
+	replies, err := c.nodes.ask(ctx, primary.ID,
+		[]string{"CLUSTER", "SLOT-STATS", "SLOTSRANGE", "0", strconv.Itoa(topology.SlotCount - 1)})
 	if err != nil || replies[0].Err != "" {
 		return newProblem(http.StatusConflict,
 			primary.Address+

@@ -3,20 +3,46 @@ package server
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
+	"github.com/clusterspec/clusterspec/reference/control/work"
 )
 
-// queryAll queries all nodes, including those that the answers mention.
+// sight is the result of querying all nodes. It is never changed.
+type sight struct {
+	rule.View
+	strangers    []string // where nodes of other clusters answer in the place of members
+	began, ended time.Time
+}
+
+// lastSight is the latest sight.
+func (n *nodes) lastSight() *sight {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.sight
+}
+
+// last is the cluster as last seen.
+func (n *nodes) last() *topology.Cluster { return n.lastSight().Cluster }
+
+// queryAll is look for those who only need the cluster.
 func (n *nodes) queryAll(ctx context.Context) (*topology.Cluster, error) {
+	s, err := n.look(ctx)
+	return s.Cluster, err
+}
+
+// look queries all members, including those that their answers mention. Answers of strangers are dropped.
+func (n *nodes) look(ctx context.Context) (*sight, error) {
+	before, began := n.lastSight(), time.Now()
 	asked := map[string]bool{}
-	var answers []topology.Answer
+	var answers, ours []rule.Answer
 	for next := n.known(); len(next) > 0; {
-		round := make([]topology.Answer, len(next))
+		round := make([]rule.Answer, len(next))
 		var all sync.WaitGroup
 		for i, address := range next {
 			asked[address] = true
@@ -24,40 +50,65 @@ func (n *nodes) queryAll(ctx context.Context) (*topology.Cluster, error) {
 		}
 		all.Wait()
 		answers = append(answers, round...)
-		next = n.unqueried(round, asked)
-		if len(next) == 0 && !slices.ContainsFunc(answers, func(a topology.Answer) bool { return a.View != nil }) {
+		ours = withoutStrangers(answers, before.Cluster)
+		next = n.unqueried(ours, asked)
+		if len(next) == 0 && !slices.ContainsFunc(ours, func(a rule.Answer) bool { return a.View != nil }) {
 			next = slices.DeleteFunc(slices.Clone(n.seeds), func(seed string) bool { return asked[seed] })
 		}
 	}
 	if err := ctx.Err(); err != nil {
-		return nil, err
+		return before, err
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	seen := n.merge(answers)
-	if len(seen.Views) == 0 {
-		var troubles []string
-		for _, answer := range answers {
-			troubles = append(troubles, answer.Trouble)
+	s := &sight{View: rule.View{Copies: map[string]rule.Copy{}}, began: began, ended: time.Now()}
+	var troubles []string
+	for i, answer := range ours {
+		if answer.View != nil {
+			s.Copies[answer.View.Self] = sinceElection(answer, before, s.ended)
+			continue
 		}
-		n.seen = n.seen.Silent(troubles)
-		return n.seen, fmt.Errorf("no node answers: %s", strings.Join(troubles, "; "))
+		if troubles = append(troubles, answer.Trouble); answers[i].View != nil && before.expects(n, answer.Address) {
+			s.strangers = append(s.strangers, answer.Trouble)
+		}
 	}
-	n.seen = seen
-	return seen, nil
+	n.keep(s, ours, troubles)
+	if len(s.Views) == 0 {
+		return s, fmt.Errorf("no node answers: %s", strings.Join(troubles, "; "))
+	}
+	return s, nil
+}
+
+// withoutStrangers replaces the answers of strangers by what is wrong with them.
+func withoutStrangers(answers []rule.Answer, before *topology.Cluster) []rule.Answer {
+	strangers, ours := rule.Strangers(answers, before), slices.Clone(answers)
+	for i, answer := range answers {
+		if answer.View != nil && strangers[answer.View.Self] {
+			ours[i] = rule.Answer{Answer: topology.Answer{Address: answer.Address, Trouble: fmt.Sprintf(
+				"a stranger answers at %s: node %s does not belong to this cluster", answer.Address, answer.View.Self)}}
+		}
+	}
+	return ours
+}
+
+// expects reports whether a member is, or last was, at an address.
+func (s *sight) expects(n *nodes, address string) bool {
+	return slices.ContainsFunc(s.Nodes, func(m topology.Member) bool { return n.endpointOf(m.ID).address == address })
+}
+
+// sinceElection adds to a node's copy for how long it has been seen without a new election.
+func sinceElection(answer rule.Answer, before *sight, now time.Time) rule.Copy {
+	id, own := answer.View.Self, answer.Copy
+	if earlier, known := before.Copies[id]; known && earlier.Elections == own.Elections && before.Node(id) != nil &&
+		before.Node(id).Stats.Run == answer.Stats.Run {
+		own.Quiet = earlier.Quiet + max(0, now.Sub(before.ended))
+	}
+	return own
 }
 
 // known lists the addresses to start with: those of the nodes last seen, or the seeds.
 func (n *nodes) known() []string {
-	n.mu.Lock()
-	defer n.mu.Unlock()
 	var addresses []string
-	for i := range n.seen.Nodes {
-		address := n.seen.Nodes[i].Address
-		if via := n.via[n.seen.Nodes[i].ID]; via != "" {
-			address = via
-		}
-		if isComplete(address) && !slices.Contains(addresses, address) {
+	for _, member := range n.last().Nodes {
+		if address := n.endpointOf(member.ID).address; isComplete(address) && !slices.Contains(addresses, address) {
 			addresses = append(addresses, address)
 		}
 	}
@@ -67,24 +118,25 @@ func (n *nodes) known() []string {
 	return addresses
 }
 
-// unqueried lists the addresses of nodes that the answers mention and that were not queried yet.
-func (n *nodes) unqueried(answers []topology.Answer, asked map[string]bool) []string {
+// unqueried lists the addresses of nodes that the answers mention, and that have neither answered nor been queried
+// there.
+func (n *nodes) unqueried(answers []rule.Answer, asked map[string]bool) []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var next []string
+	answered := map[string]bool{}
 	for _, answer := range answers {
 		if answer.View != nil {
-			// another node may have been at this address before
-			maps.DeleteFunc(n.via, func(_, address string) bool { return address == answer.Address })
-			n.via[answer.View.Self] = answer.Address
+			n.via[answer.View.Self], answered[answer.View.Self] = answer.Address, true
 		}
 	}
+	var next []string
 	for _, answer := range answers {
 		if answer.View == nil {
 			continue
 		}
-		for _, node := range answer.View.Nodes {
-			if !asked[node.Address] && !asked[n.via[node.ID]] && !slices.Contains(next, node.Address) &&
+		for i := range answer.View.Nodes {
+			node := &answer.View.Nodes[i]
+			if !answered[node.ID] && !asked[node.Address] && !slices.Contains(next, node.Address) &&
 				isComplete(node.Address) {
 				next = append(next, node.Address)
 			}
@@ -96,49 +148,55 @@ func (n *nodes) unqueried(answers []topology.Answer, asked map[string]bool) []st
 // isComplete reports whether an address has a host.
 func isComplete(address string) bool { return address != "" && address[0] != ':' }
 
-// read parses the answer of the node at an address. Calls are serialized, so that a hundred equal answers are parsed
+// parse parses the answer of the node at an address. Calls are serialized, so that a hundred equal answers are parsed
 // once.
-func (n *nodes) read(text, address string) (*topology.View, error) {
+func (n *nodes) parse(text, address string) (*topology.View, error) {
 	n.reading.Lock()
 	defer n.reading.Unlock()
 	return n.reader.Read(text, address)
 }
 
-// merge combines all answers into one picture, or only refreshes the figures of the last one if nothing else has
-// changed. The caller holds the lock.
-func (n *nodes) merge(answers []topology.Answer) *topology.Cluster {
-	same := len(answers) == len(n.merged)
-	for i, answer := range answers {
-		same = same && answer.View != nil && answer.View == n.merged[i]
-	}
-	if same {
-		return n.seen.Refresh(answers)
-	}
-	n.merged = n.merged[:0]
+// keep gives a sight the cluster that its answers make up, and keeps it unless a later one was quicker. If nothing but
+// figures have changed, they are all that is merged.
+func (n *nodes) keep(s *sight, ours []rule.Answer, troubles []string) {
+	var answers []topology.Answer
+	var views []*topology.View
 	var asked []string
-	for _, answer := range answers {
-		n.merged, asked = append(n.merged, answer.View), append(asked, answer.Address)
+	for _, answer := range ours {
+		answers, views, asked = append(answers, answer.Answer), append(views, answer.View), append(asked, answer.Address)
 	}
-	n.reading.Lock()
-	defer n.reading.Unlock()
-	n.reader.Forget(asked)
-	return topology.Merge(answers)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	switch {
+	case len(troubles) == len(ours):
+		s.Cluster = n.sight.Silent(troubles)
+	case len(troubles) == 0 && slices.Equal(views, n.merged):
+		s.Cluster = n.sight.Refresh(answers)
+	default:
+		s.Cluster = topology.Merge(answers)
+		n.reading.Lock()
+		defer n.reading.Unlock()
+		n.reader.Forget(asked)
+	}
+	if !s.began.Before(n.sight.began) {
+		n.sight, n.merged = s, views
+	}
 }
 
-func (n *nodes) askView(ctx context.Context, address string) topology.Answer {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
-	defer cancel()
-	replies, err := n.send(ctx, address, [][]string{{"CLUSTER", "NODES"}, {"INFO"}, {"CLUSTER", "INFO"}})
+// askView queries whatever node is at an address.
+func (n *nodes) askView(ctx context.Context, address string) (answer rule.Answer) {
+	answer.Address = address
+	replies, err := n.read(ctx, &work.Step{Node: address, Timeout: lookTimeout,
+		Commands: [][]string{{"CLUSTER", "NODES"}, {"INFO"}, {"CLUSTER", "INFO"}}})
 	if err != nil {
-		return topology.Answer{Address: address, Trouble: fmt.Sprintf("%s does not answer: %v", address, err)}
+		answer.Trouble = fmt.Sprintf("%s does not answer: %v", address, err)
+	} else if refused := replies[0].Err; refused != "" {
+		answer.Trouble = fmt.Sprintf("%s refuses CLUSTER NODES: %s", address, refused)
+	} else if answer.View, err = n.parse(replies[0].Text, address); err != nil {
+		answer.Trouble = err.Error()
+	} else {
+		info := replies[1].Text + "\n" + replies[2].Text
+		answer.Stats, answer.Copy = topology.ParseStats(info), rule.ParseCopy(info)
 	}
-	if refused := replies[0].Err; refused != "" {
-		return topology.Answer{Address: address, Trouble: fmt.Sprintf("%s refuses CLUSTER NODES: %s", address, refused)}
-	}
-	view, err := n.read(replies[0].Text, address)
-	if err != nil {
-		return topology.Answer{Address: address, Trouble: err.Error()}
-	}
-	stats := topology.ParseStats(replies[1].Text + "\n" + replies[2].Text)
-	return topology.Answer{Address: address, View: view, Stats: stats}
+	return answer
 }

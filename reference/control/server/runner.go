@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 )
@@ -70,17 +71,57 @@ func (r *runner) take(ctx context.Context, op *journal.Operation) {
 	}
 	r.running[op.ID] = true
 	r.all.Go(func() {
-		r.follow(ctx, op.ID, work.Of(op, r.defect))
+		r.carryOut(ctx, op)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.running, op.ID)
 	})
 }
 
+// carryOut follows the course of an operation in its turn. It returns when the operation gives up its turn or needs one,
+// and is then called again.
+func (r *runner) carryOut(ctx context.Context, op *journal.Operation) {
+	hasTurn := needsTurn(op)
+	if hasTurn {
+		t := &turn{runner: r, op: op, names: map[string]*named{}}
+		defer t.release(ctx)
+		if !t.await(ctx) {
+			return
+		}
+		var keeper sync.WaitGroup
+		keeping, stop := context.WithCancel(ctx)
+		keeper.Go(func() { t.keep(keeping) })
+		defer keeper.Wait()
+		defer stop()
+	}
+	r.follow(ctx, op.ID, func(yield func(*work.Step) bool) {
+		for step := range work.Of(r.agreement.operation(op.ID), r.defect) {
+			if !yield(step) || step.Look && needsTurn(step.Operation) != hasTurn {
+				return
+			}
+		}
+	})
+}
+
+// mayAct reports whether this controller may change nodes now.
+func (r *runner) mayAct() bool { return r.agreement.leads() || r.defect == work.ActAfterLease }
+
+// intent returns what the rule has to know of an operation, and of those beside it.
+func (a *agreement) intent(spec journal.Spec) rule.Intent {
+	intent := rule.Intent{Spec: spec}
+	operations, _ := a.operations()
+	for _, other := range operations {
+		if (other.Kind == journal.AddNode || other.Kind == journal.Remove) && !other.State.Ended() {
+			intent.Changing = append(intent.Changing, other.Node)
+		}
+	}
+	return intent
+}
+
 // follow carries out the steps of a course, and stops when this controller may no longer act.
 func (r *runner) follow(ctx context.Context, id string, course work.Course) {
 	for step := range course {
-		if ctx.Err() != nil || !r.agreement.leads() && r.defect != work.ActAfterLease {
+		if ctx.Err() != nil || !r.mayAct() {
 			return
 		}
 		begin := time.Now()
@@ -113,7 +154,7 @@ func (r *runner) do(ctx context.Context, id string, step *work.Step) (err error)
 	case step.Record != nil:
 		_, err = r.agreement.commit(ctx, *step.Record)
 	case step.Commands != nil:
-		step.Replies, err = r.nodes.do(ctx, step)
+		step.Replies, err = r.nodes.change(ctx, r.agreement.intent(r.agreement.operation(id).Spec), step, r.mayAct)
 	case step.Lanes != nil:
 		r.runParallel(ctx, id, step.Lanes)
 	case step.Alone != nil:

@@ -201,13 +201,16 @@ func (c *Controller) observe(ctx context.Context) {
 			c.config.Log.Warn("querying the cluster", "trouble", now)
 			failure = now
 		}
-		pause := time.Second + time.Duration(len(seen.Nodes))*40*time.Millisecond
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(pause):
+		case <-time.After(observePause(seen)):
 		}
 	}
+}
+
+func observePause(seen *topology.Cluster) time.Duration {
+	return time.Second + time.Duration(len(seen.Nodes))*40*time.Millisecond
 }
 
 // queryCluster queries the cluster now. Every change is decided on this, since an earlier view may be outdated.
@@ -239,8 +242,9 @@ func (c *Controller) startEarly(ctx context.Context, spec *journal.Spec) {
 			for _, side := range [][2]string{{move.To, "IMPORTING " + seen.Owner[slot]},
 				{seen.Owner[slot], "MIGRATING " + move.To}} {
 				how, other, _ := strings.Cut(side[1], " ")
-				_, _ = c.nodes.sendCommands(ctx, side[0],
-					[][]string{{"CLUSTER", "SETSLOT", strconv.Itoa(slot), how, other}})
+				step := &work.Step{Node: side[0],
+					Commands: [][]string{{"CLUSTER", "SETSLOT", strconv.Itoa(slot), how, other}}}
+				_, _ = c.nodes.change(ctx, c.agreement.intent(*spec), step, func() bool { return true })
 			}
 		}
 	}

@@ -3,10 +3,13 @@ package server
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
@@ -17,6 +20,8 @@ type Start struct {
 	Once
 	Force  bool `query:"force" doc:"Start it in spite of its risks"`
 	DryRun bool `query:"dry_run" doc:"Only show the operation and its risks, with status 200"`
+
+	DropKeysOf string `query:"drop_keys_of" doc:"Ids or addresses of nodes, separated by commas, whose keys may be lost although no other node has them"`
 }
 
 // start commits an operation, unless it has risks that the request does not accept.
@@ -26,30 +31,67 @@ func (c *Controller) start(
 	if c.repeats(how.Key) {
 		return c.repeated(how.Key, digest)
 	}
-	spec.Force = how.Force
-	accept := journal.Accept{Spec: spec, Key: how.Key, Digest: digest}
-	found, err := c.examine(ctx, seen, spec)
+	dropped, err := nodesIn(seen, how.DropKeysOf)
+	if err != nil {
+		return nil, err
+	}
+	spec.Force, spec.DropKeysOf, spec.Cluster = how.Force, dropped, someMembers(seen, spec.Node)
+	objections, warnings, err := c.examine(ctx, seen, spec)
 	if err != nil && !how.Force {
 		return nil, err
 	} else if err != nil {
-		found.Unchecked = append(found.Unchecked, err.Error())
+		warnings = append(warnings, err.Error())
 	}
 	if how.DryRun {
 		now := time.Now().UTC()
 		planned := operationOf(&journal.Operation{Spec: spec, State: "planned", By: actor(ctx), Created: now,
-			Changed: now, Warnings: found.Unchecked})
-		planned.Risks = found.Risks
+			Changed: now, Warnings: warnings})
+		planned.Risks = risksOf(objections)
 		return &Accepted{Status: http.StatusOK, Body: planned}, nil
 	}
-	for _, risk := range found.Risks {
-		accept.Warnings = append(accept.Warnings, risk.Detail)
+	if err := refuse(objections, spec); err != nil {
+		return nil, err
 	}
-	if len(found.Risks) > 0 && !how.Force {
-		return nil, newProblem(http.StatusConflict,
-			strings.Join(accept.Warnings, "; ")+". Correct this, or accept it with force")
+	accept := journal.Accept{Spec: spec, Key: how.Key, Digest: digest}
+	for _, objection := range objections {
+		accept.Warnings = append(accept.Warnings, objection.Detail)
 	}
-	accept.Warnings = append(accept.Warnings, found.Unchecked...)
+	accept.Warnings = append(accept.Warnings, warnings...)
 	return accepted(c.accept(ctx, accept))
+}
+
+// nodesIn returns the ids of the nodes in a list with commas.
+func nodesIn(seen *topology.Cluster, list string) (ids []string, err error) {
+	for name := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
+		node, err := findNode(seen, name, http.StatusUnprocessableEntity)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, node.ID)
+	}
+	return ids, nil
+}
+
+// someMembers returns the ids by which an operation recognizes its cluster. It outlasts the node that it is about.
+func someMembers(seen *topology.Cluster, subject string) []string {
+	const enough = 8
+	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(seen.Views)), func(id string) bool { return id == subject })
+	return ids[:min(len(ids), enough)]
+}
+
+// refuse returns the answer to a request against which objections stand, or nil.
+func refuse(objections []rule.Objection, spec journal.Spec) error {
+	if refusal := rule.Standing(objections, spec); len(refusal) > 0 {
+		return newProblem(http.StatusConflict, refusal.Error()+". "+refusal.Advice())
+	}
+	return nil
+}
+
+func risksOf(objections []rule.Objection) (risks []journal.Risk) {
+	for _, objection := range objections {
+		risks = append(risks, objection.Risk)
+	}
+	return risks
 }
 
 // repeats reports whether the Idempotency-Key was used before. The cluster may then be as the request wants it already.
@@ -72,14 +114,41 @@ func (c *Controller) repeated(key, digest string) (*Accepted, error) {
 	return accepted(op, nil)
 }
 
-// examine looks for the risks of an operation.
-func (c *Controller) examine(ctx context.Context, seen *topology.Cluster, spec journal.Spec) (work.Findings, error) {
+// examine returns the objections of the rule to an operation and its other risks, and warnings. With an error, those of
+// the rule are complete all the same.
+func (c *Controller) examine(
+	ctx context.Context, seen *topology.Cluster, spec journal.Spec,
+) (objections []rule.Objection, warnings []string, err error) {
+	objections = c.foresee(ctx, &journal.Operation{Spec: spec})
 	var found work.Findings
 	for step := range work.Examine(spec, seen, &found) {
-		step.Replies, step.Err = c.nodes.do(ctx, step)
+		step.Replies, step.Err = c.nodes.read(ctx, step)
 	}
-	if found.Err != nil {
-		return found, newProblem(http.StatusServiceUnavailable, "the risks could not be checked: "+found.Err.Error())
+	for _, risk := range found.Risks {
+		objections = append(objections, rule.Objection{Risk: risk})
 	}
-	return found, nil
+	if found.Err != nil && len(rule.Standing(objections, spec)) == 0 {
+		err = newProblem(http.StatusServiceUnavailable, "the risks could not be checked: "+found.Err.Error())
+	}
+	return objections, found.Unchecked, err
+}
+
+// foresee asks the rule about what is left of an operation, right after the cluster was queried. A healthy cluster
+// needs a moment to agree on a new node, and to connect a replica after a failover.
+func (c *Controller) foresee(ctx context.Context, op *journal.Operation) []rule.Objection {
+	const moment, again = 3 * time.Second, 200 * time.Millisecond
+	s, end := c.nodes.lastSight(), time.Now().Add(moment)
+	for {
+		objections := rule.Check(&s.View, c.agreement.intent(op.Spec), rule.Foresee(s.Cluster, op)...)
+		if refusal := rule.Standing(objections, op.Spec); len(refusal) == 0 || time.Now().After(end) ||
+			!refusal.Only(rule.Members, rule.NotReady) {
+			return objections
+		}
+		time.Sleep(again)
+		later, err := c.nodes.look(ctx)
+		if err != nil {
+			return objections
+		}
+		s = later
+	}
 }

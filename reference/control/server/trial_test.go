@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
@@ -194,6 +195,13 @@ func (x *trial) ask(state journal.State) *journal.Operation {
 
 func (x *trial) operation() *journal.Operation { return x.journal.Operations[x.id] }
 
+func (x *trial) intent() (intent rule.Intent) {
+	if op := x.operation(); op != nil {
+		intent.Spec = op.Spec
+	}
+	return intent
+}
+
 func (x *trial) record(entry journal.Entry) *journal.Operation {
 	entry.Time = time.Now()
 	op, err := x.journal.Apply(x.journal.Index+1, entry)
@@ -220,7 +228,7 @@ func (x *trial) follow(course work.Course) {
 		case step.Record != nil:
 			x.trail = append(x.trail, "record "+x.record(*step.Record).LastError)
 		case step.Commands != nil:
-			step.Replies, step.Err = x.nodes.do(x.t.Context(), step)
+			step.Replies, step.Err = x.nodes.change(x.t.Context(), x.intent(), step, func() bool { return true })
 			x.trail = append(x.trail, fmt.Sprintf("%.4s %.80s: %.100q %v", step.Node,
 				fmt.Sprint(step.Commands[len(step.Commands)/2]), fmt.Sprint(step.Replies), step.Err))
 		case step.Alone != nil:
@@ -244,7 +252,7 @@ func (x *trial) follow(course work.Course) {
 func (x *trial) do(command ...string) (reply work.Reply, served bool) {
 	address, commands := x.servers[bystander].Addr(), [][]string{command}
 	for range 5 {
-		replies, err := x.nodes.send(x.t.Context(), address, commands)
+		replies, err := x.nodes.sendTo(x.t.Context(), endpoint{address: address}, commandTimeout, commands)
 		if err != nil {
 			return reply, false
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
@@ -19,6 +20,9 @@ func (w *worker) addNode() (done bool, err error) {
 	host, port := splitAddress(w.op.Address)
 	meet := []string{"CLUSTER", "MEET", host, port, w.op.Bus}
 	node := seen.Node(w.op.Node)
+	if node != nil && rule.IsLoading(node) {
+		return false, w.synchronizing(seen, node)
+	}
 	if node == nil || !node.Answers {
 		if _, err := w.ask(w.op.Address, w.op.Address, []string{"PING"}); err != nil {
 			return false, err
@@ -127,27 +131,6 @@ func checkKnownByAll(seen *topology.Cluster, id string) error {
 		}
 	}
 	return nil
-}
-
-// replicate makes a node a replica and waits until its link is up.
-func (w *worker) replicate(seen *topology.Cluster, node *topology.Member, of string) (done bool, err error) {
-	primary := seen.Node(of)
-	if primary == nil {
-		return false, fmt.Errorf("the cluster no longer has a node %s", of)
-	}
-	if primary.Primary != "" {
-		of = primary.Primary // the given primary has failed over: use its successor
-	}
-	if node.Primary != of {
-		if _, err := w.sendCommands(node, []string{"CLUSTER", "REPLICATE", of}); err != nil {
-			return false, err
-		}
-		return false, fmt.Errorf("%s is not a replica yet", node.Address)
-	}
-	if !node.Stats.LinkUp {
-		return false, fmt.Errorf("%s is still synchronizing with its primary", node.Address)
-	}
-	return true, nil
 }
 
 // copyFunctions copies the function libraries of the cluster to a new primary, before it joins.

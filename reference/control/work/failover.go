@@ -1,52 +1,59 @@
 package work
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
-// takeoverTime is how long a planned failover may take. The nodes give up after 5 s.
-const takeoverTime = 6 * time.Second
+const (
+	takeoverTime = 6 * time.Second // that a failover may take. The nodes give up after 5 s
+	catchUpTime  = 2 * time.Second // in which a replica has to get what its primary had
+)
 
 // failover makes a replica take over from its primary.
 func (w *worker) failover() (done bool, err error) {
 	if w.halted() {
 		return false, nil
 	}
-	return w.takeOver(w.op.Node, w.op.Mode)
+	return w.takeOver(w.op.Node, w.op.ReplicaOf, w.op.Mode)
 }
 
-// takeOver sends CLUSTER FAILOVER and waits until the replica is a primary. A planned failover loses no write: the
-// primary pauses clients until the replica has caught up.
-func (w *worker) takeOver(id, mode string) (done bool, err error) {
-	command := []string{"CLUSTER", "FAILOVER"}
-	if mode != "" {
-		command = append(command, strings.ToUpper(mode))
-	}
+// notTakenOver is the error of a planned failover that has paused writes in vain.
+type notTakenOver struct{ error }
+
+// takeOver sends CLUSTER FAILOVER and waits until the replica has replaced the former primary. A planned failover loses
+// no write: the primary pauses clients until the replica has caught up.
+func (w *worker) takeOver(id, former, mode string) (done bool, err error) {
 	for asked := (time.Time{}); ; {
 		seen, err := w.look()
 		if err != nil {
 			return false, err
 		}
 		node := seen.Node(id)
-		switch {
-		case node == nil:
+		if node == nil {
 			return false, fmt.Errorf("the cluster no longer has a node %s", id)
-		case node.IsPrimary():
-			return true, agreed(seen, seen.SlotsOf(id))
+		}
+		pending := tookOver(seen, node, former)
+		switch isLate := w.now.Sub(asked) > takeoverTime; {
+		case pending == nil:
+			return true, nil
+		case node.IsPrimary() && isLate:
+			return false, pending
 		case asked.IsZero():
-			if err := electable(seen, node); err != nil && mode != "takeover" {
-				return false, err
-			}
-			if _, err := w.sendCommands(node, command); err != nil {
+			if err := w.askToTakeOver(seen, node, mode); err != nil {
 				return false, err
 			}
 			asked = w.now
-		case w.now.Sub(asked) > takeoverTime:
-			return false, fmt.Errorf("%s has not taken over: check its connection to its primary", node.Address)
+		case isLate && mode == "":
+			return false, notTakenOver{pending}
+		case isLate:
+			return false, pending
 		}
 		if err := w.wait(minRetryWait); err != nil {
 			return false, err
@@ -54,26 +61,54 @@ func (w *worker) takeOver(id, mode string) (done bool, err error) {
 	}
 }
 
-// electable returns an error unless a majority of the primaries can vote for the replica. A primary votes on its own
-// link to the replica, which it lacks for a moment after the replica has restarted. A replica that has lost an election
-// starts no other for four node timeouts, while each further CLUSTER FAILOVER pauses the clients in vain.
-func electable(seen *topology.Cluster, replica *topology.Member) error {
-	voters, ready := 0, 0
-	for _, primary := range seen.Nodes {
-		if slots := seen.SlotsOf(primary.ID); slots.Empty() {
-			continue
-		}
-		voters++
-		if !primary.Answers {
-			continue
-		}
-		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && !n.IsPrimary() {
-			ready++
-		}
+func (w *worker) askToTakeOver(seen *topology.Cluster, replica *topology.Member, mode string) error {
+	if err := rule.Electable(seen, replica); err != nil && mode != "takeover" {
+		return err
 	}
-	if ready <= voters/2 {
-		return fmt.Errorf("%s needs the votes of a majority, but only %d of %d primaries reach it as a replica",
-			replica.Address, ready, voters)
+	if err := w.catchUp(replica, seen.Node(replica.Primary)); err != nil {
+		return err
+	}
+	command := []string{"CLUSTER", "FAILOVER"}
+	if mode != "" {
+		command = append(command, strings.ToUpper(mode))
+	}
+	_, err := w.sendCommands(replica, command)
+	return err
+}
+
+// catchUp waits until a linked replica has the writes that its primary had. A link counts as up for a minute after it
+// has stalled, and only time tells that from one that is a little behind.
+func (w *worker) catchUp(replica, primary *topology.Member) error {
+	if primary == nil || !primary.Answers || !replica.Stats.LinkUp || slices.Contains(w.op.DropKeysOf, primary.ID) {
+		return nil // that is for the rule to judge
+	}
+	for offset, end := replica.Stats.Offset, w.now.Add(catchUpTime); offset < primary.Stats.Offset; {
+		if w.now.After(end) {
+			return fmt.Errorf("%s does not catch up with the writes of %s", replica.Address, primary.Address)
+		}
+		if err := w.wait(watchEvery); err != nil {
+			return err
+		}
+		replies, err := w.sendCommands(replica, []string{"INFO", "replication"})
+		if err != nil {
+			return err
+		}
+		offset = topology.ParseStats(replies[0].Text).Offset
 	}
 	return nil
+}
+
+// tookOver returns an error unless a node is a primary, and all nodes give it the slots that it claims. A replica that
+// has won without a new epoch claims them too, but is a replica again a moment later.
+func tookOver(seen *topology.Cluster, node *topology.Member, former string) error {
+	predecessor := seen.Node(former)
+	switch {
+	case !node.IsPrimary():
+		return fmt.Errorf("%s has not taken over", node.Address)
+	case !node.Answers:
+		return errors.New(node.Trouble)
+	case node.Slots != seen.SlotsOf(node.ID), predecessor != nil && !seen.SlotsOf(former).Empty():
+		return fmt.Errorf("%s acts as a primary, but the others do not give it the slots of its shard", node.Address)
+	}
+	return agreed(seen, node.Slots)
 }

@@ -10,26 +10,46 @@ import (
 )
 
 const (
-	migrateTimeout   = 2 * time.Second       // the source blocks for as long while it waits for the target
-	minRest          = 10 * time.Millisecond // shorter sleeps take longer than asked for
-	restPercent      = 15                    // of the time spent in MIGRATE, left to the clients of both nodes
+	migrateTimeout = 2 * time.Second       // the source blocks for as long while it waits for the target
+	minRest        = 10 * time.Millisecond // shorter sleeps take longer than asked for
+	restPercent    = 10                    // of the time spent in MIGRATE, left to the clients of both nodes
+
 	fewestKeysAtOnce = 10
 	firstKeysAtOnce  = 64
-	mostKeysAtOnce   = 1024
-	maxBatchSlots    = 16                     // slots of one batch
-	slowBatch        = 200 * time.Microsecond // a batch that takes longer gets fewer slots the next time
-	fastMigrate      = 300 * time.Microsecond // a MIGRATE that takes less gets more keys the next time
-	slowMigrate      = 800 * time.Microsecond // one that takes more gets fewer: both nodes block meanwhile
-	hugeMigrate      = 100 * time.Millisecond // one that takes this long gets a single key
+	mostKeysAtOnce   = 2048
+	maxBatchSlots    = 16
+	// A MIGRATE blocks both nodes. It may do so for fairBlock, or for as long as clients wait anyway: some round trips.
+	fairBlock      = 2 * time.Millisecond
+	fairRoundTrips = 4
+	hugeMigrate    = 100 * time.Millisecond // one that takes this long gets a single key
+
+	// Commands with several keys fail in an open slot unless one node has them all. So only a few slots with this many
+	// keys are open at a time, or one with more.
+	mostOpenKeys = 4096
 )
 
 // pace is how fast a lane sends keys.
 type pace struct {
 	rate       int           // keys per second that the user allows; 0: no limit
 	keysAtOnce int           // in one MIGRATE
-	batchSlots int           // slots of the next batch
 	due        time.Time     // when the keys moved so far were due at that rate
 	rest       time.Duration // time still owed to the clients of both nodes
+}
+
+// openKeys is how many keys the open slots may have: as many as move in a moment.
+func (p *pace) openKeys() int {
+	const migrations = 32
+	if p.rate > 0 {
+		return min(mostOpenKeys, max(1, p.rate/4))
+	}
+	return min(mostOpenKeys, migrations*p.keysAtOnce)
+}
+
+// limit keeps a MIGRATE to a tenth of a second at the user's rate.
+func (p *pace) limit(keys int) {
+	if p.keysAtOnce = keys; p.rate > 0 {
+		p.keysAtOnce = min(keys, max(1, p.rate/10))
+	}
 }
 
 // transfer is the keys of one MIGRATE.
@@ -45,8 +65,8 @@ func countKeysOf(batch []transfer) (keys int) {
 	return keys
 }
 
-// moveKeys migrates keys until the source has none in these slots. The source gets no new ones: it redirects clients to
-// the target for keys that it does not have.
+// moveKeys migrates keys until the source has none in these slots, and empties one slot before the next. The source
+// gets no new keys: it redirects clients to the target for those that it does not have.
 func (w *worker) moveKeys(l *lane, slots topology.Slots) error {
 	if slots.Empty() {
 		return nil
@@ -57,44 +77,59 @@ func (w *worker) moveKeys(l *lane, slots topology.Slots) error {
 	}
 	for _, database := range databases {
 		for left := slots.Without(l.stuck); !left.Empty(); left = left.Without(l.stuck) {
-			if left, err = w.moveSomeKeys(l, database, left); err != nil {
+			emptied, err := w.moveSomeKeys(l, database, l.few(left))
+			if err != nil {
 				return err
 			}
-			if w.defect == keysLeftBehind {
-				break
-			}
+			left = left.Without(emptied)
 		}
 	}
 	return nil
 }
 
-// moveSomeKeys sends one MIGRATE for each slot, and returns the slots that had keys.
-func (w *worker) moveSomeKeys(l *lane, database int, slots topology.Slots) (used topology.Slots, err error) {
-	if l.rate > 0 {
-		l.keysAtOnce = min(l.keysAtOnce, max(1, l.rate/10))
-	}
+// moveSomeKeys lists the keys of a few slots, and sends them. It returns the slots that have no more.
+func (w *worker) moveSomeKeys(l *lane, database int, slots topology.Slots) (emptied topology.Slots, err error) {
+	most := 2 * l.openKeys() // clients may have added some
 	replies, err := w.send(l.from, &Step{Database: database,
-		Commands: forEach(slots, "CLUSTER", "GETKEYSINSLOT", "*", strconv.Itoa(l.keysAtOnce))})
+		Commands: forEach(slots, "CLUSTER", "GETKEYSINSLOT", "*", strconv.Itoa(most))})
 	if err != nil {
-		return used, err
+		return emptied, err
 	}
-	var batch []transfer
+	var listed []transfer
 	for i, slot := range slices.Collect(slots.All()) {
-		keys := replies[i].List
-		if len(keys) == 0 {
-			continue
+		if keys := replies[i].List; len(keys) > 0 {
+			listed = append(listed, transfer{slot: slot, database: database, keys: keys})
+		} else {
+			emptied.Add(slot)
 		}
-		used.Add(slot)
-		batch = append(batch, transfer{slot: slot, database: database, keys: keys[:min(len(keys), l.keysAtOnce)]})
-		if len(batch) < l.batchSlots && (l.rate == 0 || countKeysOf(batch) < l.keysAtOnce) {
-			continue
-		}
-		if err := w.sendBatch(l, batch); err != nil {
-			return used, err
-		}
-		batch = nil
 	}
-	return used, w.sendBatch(l, batch)
+	for len(listed) > 0 {
+		var batch []transfer
+		batch, listed = l.takeBatch(listed)
+		done, err := w.sendBatch(l, batch)
+		if err != nil {
+			return emptied, err
+		}
+		if emptied = emptied.Or(done); w.defect == keysLeftBehind {
+			return slots, nil
+		}
+		listed = slices.DeleteFunc(listed, func(t transfer) bool { return l.stuck.Has(t.slot) })
+	}
+	return emptied, nil
+}
+
+// takeBatch takes the next keys: whole slots, or a part of one that has too many for a MIGRATE.
+func (p *pace) takeBatch(listed []transfer) (batch, left []transfer) {
+	if part := listed[0]; len(part.keys) > p.keysAtOnce {
+		part.keys, listed[0].keys = part.keys[:p.keysAtOnce], part.keys[p.keysAtOnce:]
+		return []transfer{part}, listed
+	}
+	count := 1
+	for count < min(len(listed), maxBatchSlots) && len(listed[count].keys) <= p.keysAtOnce &&
+		countKeysOf(listed[:count+1]) <= 2*p.keysAtOnce {
+		count++
+	}
+	return listed[:count], listed[count:]
 }
 
 // migration is a MIGRATE. Without the option REPLACE, one that arrives late cannot overwrite anything.
@@ -106,11 +141,11 @@ func migration(to *topology.Member, t transfer, timeout time.Duration, options .
 }
 
 // sendBatch sends each MIGRATE on its own, so that the source serves clients in between. The counts around it tell how
-// many keys have left, which the reply to a MIGRATE that fails does not.
-func (w *worker) sendBatch(l *lane, batch []transfer) error {
+// many keys have left, which the reply to a MIGRATE that fails does not. It returns the slots that are empty.
+func (w *worker) sendBatch(l *lane, batch []transfer) (emptied topology.Slots, err error) {
 	batch, timeout, err := w.admit(l, batch)
 	if err != nil || len(batch) == 0 {
-		return err
+		return emptied, err
 	}
 	step := &Step{Database: batch[0].database, Apart: 3, Timeout: commandTimeout + 2*timeout}
 	for _, t := range batch {
@@ -119,7 +154,7 @@ func (w *worker) sendBatch(l *lane, batch []transfer) error {
 	}
 	replies, err := w.askBy(l.from.ID, l.from.Address, step)
 	if err != nil {
-		return err
+		return emptied, err
 	}
 	var failures []failedTransfer
 	for i, t := range batch {
@@ -128,6 +163,9 @@ func (w *worker) sendBatch(l *lane, batch []transfer) error {
 		if w.defect == progressInvented {
 			l.unsaved.Keys += left
 		}
+		if after := replies[3*i+2]; after.Err == "" && after.Number == 0 && replies[3*i+1].Err == "" {
+			emptied.Add(t.slot)
+		}
 		if reply := replies[3*i+1].Err; reply != "" && reply != NotSent {
 			failures = append(failures, failedTransfer{transfer: t, left: int(left), refusal: &refusal{
 				node: l.from.Address, command: step.Commands[3*i+1], reply: reply, timedOut: step.Took >= timeout}})
@@ -135,31 +173,26 @@ func (w *worker) sendBatch(l *lane, batch []transfer) error {
 	}
 	l.unsaved.Busy += step.Took
 	if err := w.recoverFrom(l, failures); err != nil {
-		return err
+		return emptied, err
 	}
-	l.adapt(batch, step.Took)
-	return cmp.Or(w.throttle(l, countKeysOf(batch), step.Took), w.save(l, saveEvery))
+	blocked := l.adapt(batch, step.Took, w.roundTrip)
+	return emptied, cmp.Or(w.throttle(l, countKeysOf(batch), blocked), w.save(l, saveEvery))
 }
 
-// adapt fits the size of batches to the time that the last one took, since both nodes block during a MIGRATE.
-func (p *pace) adapt(batch []transfer, took time.Duration) {
-	full := slices.ContainsFunc(batch, func(t transfer) bool { return len(t.keys) >= p.keysAtOnce })
-	switch each := took / time.Duration(len(batch)); {
-	case each > hugeMigrate:
-		p.keysAtOnce = 1 // values of many megabytes
-	case each > slowMigrate:
-		p.keysAtOnce = min(p.keysAtOnce, max(fewestKeysAtOnce, p.keysAtOnce/2))
-	case each < fastMigrate && full:
-		p.keysAtOnce = min(mostKeysAtOnce, 2*p.keysAtOnce)
+// adapt fits the size of batches to the time for which the last one has blocked the nodes, and returns that time. The
+// ways from the controller to the source, and from there to the target, take as long for any size.
+func (p *pace) adapt(batch []transfer, took, roundTrip time.Duration) (blocked time.Duration) {
+	blocked = max(0, took-2*roundTrip*time.Duration((len(batch)+1)/2)) // two are on their way at a time
+	fair, keys := max(fairBlock, fairRoundTrips*roundTrip), countKeysOf(batch)
+	switch each := blocked * time.Duration(p.keysAtOnce) / time.Duration(max(keys, p.keysAtOnce)); {
+	case each > max(hugeMigrate, fair):
+		p.limit(1) // values of many megabytes
+	case each > fair:
+		p.limit(min(p.keysAtOnce, max(fewestKeysAtOnce, p.keysAtOnce*3/4)))
+	case each < fair/2 && keys >= p.keysAtOnce:
+		p.limit(min(mostKeysAtOnce, 2*p.keysAtOnce))
 	}
-	switch {
-	case took > hugeMigrate:
-		p.batchSlots = 1 // so that a pause takes effect soon
-	case took > slowBatch:
-		p.batchSlots = max(1, len(batch)/2)
-	case took < slowBatch/2:
-		p.batchSlots = min(maxBatchSlots, 2*max(1, p.batchSlots))
-	}
+	return blocked
 }
 
 // throttle keeps to the rate that the user set. Without one, it gives the clients of both nodes some time after each
@@ -173,7 +206,6 @@ func (w *worker) throttle(l *lane, keys int, took time.Duration) error {
 		l.rest = 0
 		return w.wait(rest)
 	}
-	l.keysAtOnce = min(l.keysAtOnce, max(1, l.rate/10))
 	if l.due.Before(w.now.Add(-minRest)) {
 		l.due = w.now // lost time is not made up for
 	}

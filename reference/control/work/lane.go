@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	slotsAtOnce = 128             // slots that a pair of nodes has open at the same time
+	slotsAtOnce = 128             // slots with few keys that a pair of nodes has open at the same time
 	saveEvery   = time.Second / 2 // how often progress is recorded; the nodes may share the journal's disk
 )
 
@@ -22,6 +22,7 @@ type lane struct {
 	slots    topology.Slots // still owned by the source
 	claimed  topology.Slots // given to the target, but not yet known to all
 	open     topology.Slots // those of both that were open when the lane began
+	keys     map[int]int64  // of each slot, when the lane began
 	byKey    bool           // an atomic migration has failed
 
 	pace
@@ -66,7 +67,7 @@ func (w *worker) prepare(l *lane) error {
 	case target && !source:
 		return fmt.Errorf("%s does not serve clients yet", l.from.Address)
 	}
-	l.keysAtOnce = firstKeysAtOnce
+	l.limit(firstKeysAtOnce)
 	l.largest, err = w.largestKey(l.from)
 	return err
 }
@@ -75,6 +76,18 @@ func (w *worker) prepare(l *lane) error {
 func (w *worker) serves(node *topology.Member) (bool, error) {
 	replies, err := w.sendCommands(node, []string{"CLUSTER", "INFO"})
 	return err == nil && strings.Contains(replies[0].Text, "cluster_state:ok"), err
+}
+
+// few returns the first of some slots: as many as may be open at a time.
+func (l *lane) few(slots topology.Slots) (some topology.Slots) {
+	var keys int64
+	for slot := range first(slots, slotsAtOnce).All() {
+		if keys += l.keys[slot]; keys > int64(l.openKeys()) && !some.Empty() {
+			break
+		}
+		some.Add(slot)
+	}
+	return some
 }
 
 // moveByKey migrates the slots of a lane in batches. Once the operation is halted, it only finishes open slots. A slot
@@ -90,9 +103,9 @@ func (w *worker) moveByKey(l *lane) error {
 		return err
 	}
 	for left := l.slots; ; {
-		batch := first(left.And(l.open), slotsAtOnce)
+		batch := l.few(left.And(l.open))
 		if batch.Empty() && (!w.halted() || w.op.State == journal.Holding) {
-			batch = first(left, slotsAtOnce)
+			batch = l.few(left)
 		}
 		if batch.Empty() {
 			return l.failure

@@ -67,6 +67,9 @@ func timeFor(bytes int64) time.Duration { return time.Duration(bytes/bytesPerSec
 // room is how many bytes a migration may add to a node with a maxmemory.
 func room(stats topology.Stats) int64 { return stats.MaxMemory*fillPercent/100 - stats.Memory }
 
+// untold stands for the value of an option that a node does not tell.
+const untold = -1
+
 // option returns a numeric option of a node, or a default if the node does not tell.
 func (w *worker) option(node *topology.Member, name string, otherwise int64) (int64, error) {
 	replies, err := w.ask(node.ID, node.Address, []string{"CONFIG", "GET", name})

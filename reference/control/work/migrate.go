@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -162,11 +163,13 @@ func (w *worker) count(lanes []*lane) error {
 		if unknown := slots.Without(w.op.Known()); !unknown.Empty() {
 			origins = append(origins, journal.Moved{Slots: unknown, From: lane.from.ID, To: lane.to.ID})
 		}
-		keys, _, err := w.countKeys(lane.from, slots)
-		if err != nil {
+		var err error
+		if lane.keys, err = w.countEach(lane.from, slots); err != nil {
 			return err
 		}
-		left += keys
+		for _, keys := range lane.keys {
+			left += keys
+		}
 	}
 	return w.record(journal.Entry{Progress: &journal.Progress{Left: &left, Origins: origins}})
 }
@@ -174,10 +177,12 @@ func (w *worker) count(lanes []*lane) error {
 // databases returns the databases in which a node has keys. CLUSTER COUNTKEYSINSLOT, GETKEYSINSLOT and MIGRATE only see
 // the selected one, but a node that loses a slot deletes its keys in all.
 func (w *worker) databases(node *topology.Member) ([]int, error) {
-	replies, err := w.sendCommands(node, []string{"INFO", "keyspace"})
+	step := &Step{Commands: [][]string{{"INFO", "keyspace"}}}
+	replies, err := w.send(node, step)
 	if err != nil {
 		return nil, err
 	}
+	w.roundTrip = (3*cmp.Or(w.roundTrip, step.Took) + step.Took) / 4
 	numbers := topology.Databases(replies[0].Text)
 	if !slices.Contains(numbers, 0) {
 		numbers = slices.Insert(numbers, 0, 0) // also on servers whose INFO lists none
@@ -187,25 +192,36 @@ func (w *worker) databases(node *topology.Member) ([]int, error) {
 
 // countKeys returns how many keys of these slots a node has in all databases, and the slots with some.
 func (w *worker) countKeys(node *topology.Member, slots topology.Slots) (keys int64, used topology.Slots, err error) {
+	each, err := w.countEach(node, slots)
+	for slot, count := range each {
+		keys += count
+		used.Add(slot)
+	}
+	return keys, used, err
+}
+
+// countEach returns how many keys a node has in all databases, for those of the slots that have some.
+func (w *worker) countEach(node *topology.Member, slots topology.Slots) (map[int]int64, error) {
 	if slots.Empty() {
-		return 0, used, nil
+		return nil, nil
 	}
 	databases, err := w.databases(node)
 	if err != nil {
-		return 0, used, err
+		return nil, err
 	}
+	each := map[int]int64{}
 	for _, database := range databases {
 		replies, err := w.send(node, &Step{Database: database, Commands: forEach(slots, "CLUSTER", "COUNTKEYSINSLOT")})
 		if err != nil {
-			return 0, used, err
+			return nil, err
 		}
 		for i, slot := range slices.Collect(slots.All()) {
-			if keys += replies[i].Number; replies[i].Number > 0 {
-				used.Add(slot)
+			if replies[i].Number > 0 {
+				each[slot] += replies[i].Number
 			}
 		}
 	}
-	return keys, used, nil
+	return each, nil
 }
 
 // forEach makes one command per slot. The slot replaces "*", or goes to the end.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -33,7 +34,10 @@ func (w *worker) remove() (done bool, err error) {
 		return false, nil
 	}
 	if node == nil {
-		return w.staysAway()
+		if done, err := w.staysAway(); !done {
+			return false, err
+		}
+		return true, w.noteNotTold(seen)
 	}
 	if slots := seen.SlotsOf(node.ID); !slots.Empty() && (node.Answers || w.op.Mode != journal.Lost) {
 		return false, fmt.Errorf("%s still owns slots %s", seen.Name(node.ID), slots)
@@ -49,7 +53,8 @@ func (w *worker) remove() (done bool, err error) {
 			return false, err
 		}
 	}
-	for _, view := range seen.Views {
+	for _, id := range slices.Sorted(maps.Keys(seen.Views)) {
+		view := seen.Views[id]
 		if view.Self == node.ID || view.Node(node.ID) == nil {
 			continue
 		}
@@ -76,14 +81,18 @@ func (w *worker) staysAway() (done bool, err error) {
 		if err := w.wait(settleFor); err != nil {
 			return false, err
 		}
-		// It may be stopped as soon as it has left.
-		if view, err := w.view(removed); err == nil && view.Self == w.op.Node && len(view.Nodes) > 1 {
+		seen, err := w.look()
+		if err != nil {
+			return false, err
+		}
+		// It may be stopped as soon as it has left, or join another cluster.
+		isMember := func(n topology.Node) bool { return n.ID != w.op.Node && seen.Node(n.ID) != nil }
+		if view, err := w.view(removed); err == nil && view.Self == w.op.Node && slices.ContainsFunc(view.Nodes, isMember) {
 			_, err := w.sendCommands(removed, []string{"CLUSTER", "RESET", "SOFT"})
 			return false, err
 		}
-		seen, err := w.look()
-		if err != nil || seen.Node(w.op.Node) != nil {
-			return false, err
+		if seen.Node(w.op.Node) != nil {
+			return false, nil
 		}
 		for i := range seen.Nodes {
 			if node := &seen.Nodes[i]; node.Answers {
@@ -96,6 +105,21 @@ func (w *worker) staysAway() (done bool, err error) {
 	return true, nil
 }
 
+// noteNotTold names the nodes that have missed CLUSTER FORGET.
+func (w *worker) noteNotTold(seen *topology.Cluster) error {
+	var silent []string
+	for i := range seen.Nodes {
+		if node := &seen.Nodes[i]; !node.Answers && node.Address != "" {
+			silent = append(silent, node.Address)
+		}
+	}
+	if len(silent) == 0 {
+		return nil
+	}
+	return w.warn("%s did not answer, and may still know the removed node: if %s is listed again, remove it once more",
+		strings.Join(silent, ", "), w.op.Node)
+}
+
 // resetNode resets a node that is being removed, before the others forget it: an unreachable node would otherwise stay
 // behind as a replica that nobody knows of. A failed node is not reset; the others ignore it.
 func (w *worker) resetNode(node *topology.Member) (left bool, err error) {
@@ -105,8 +129,8 @@ func (w *worker) resetNode(node *topology.Member) (left bool, err error) {
 		return err == nil, err
 	case isGone(node) || w.op.Mode == journal.Lost:
 		return true, nil
-	case strings.Contains(node.Trouble, "LOADING"):
-		return false, w.waitFor(node.Address + " is loading its data and will leave the cluster afterwards")
+	case rule.IsLoading(node):
+		return false, waiting(node.Address + " is loading its data and will leave the cluster afterwards")
 	}
 	return false, fmt.Errorf(
 		"%s does not answer, but the other nodes do not report it as failed: start it again, so that it can leave the "+
@@ -115,14 +139,6 @@ func (w *worker) resetNode(node *topology.Member) (left bool, err error) {
 
 // isGone reports whether a node has failed, or another one has its address.
 func isGone(node *topology.Member) bool { return node.Failed() || node.Address == "" }
-
-// waitFor waits for something without a time limit, and records the reason.
-func (w *worker) waitFor(reason string) error {
-	if err := w.trouble(reason); err != nil {
-		return err
-	}
-	return w.wait(maxRetryWait)
-}
 
 // moveReplicas gives the replicas of a removed primary to the primaries that have the fewest.
 func (w *worker) moveReplicas(seen *topology.Cluster, node *topology.Member) (moved bool, err error) {

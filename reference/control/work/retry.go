@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 )
 
@@ -43,6 +44,12 @@ func (w *worker) untilDone(try func() (done bool, err error)) error {
 			pause = minRetryWait
 			continue
 		}
+		if isWaiting(err) && !w.halted() {
+			if err := w.waitFor(err.Error()); err != nil {
+				return err
+			}
+			continue
+		}
 		advice, hopeless := advise(err)
 		if errors.As(err, new(*stuckKey)) {
 			if failedKeys++; migrated != w.op.KeysMigrated {
@@ -61,6 +68,26 @@ func (w *worker) untilDone(try func() (done bool, err error)) error {
 		}
 		pause = min(2*pause, maxRetryWait)
 	}
+}
+
+// waiting is the error of an operation that is held up by something healthy, for however long that takes.
+type waiting string
+
+func (w waiting) Error() string { return string(w) }
+
+func isWaiting(err error) bool {
+	var refusal rule.Refusal
+	return errors.As(err, new(waiting)) || errors.As(err, &refusal) && refusal.Only(rule.RecentElection)
+}
+
+// waitFor waits for a moment, and records the reason.
+func (w *worker) waitFor(reason string) error {
+	if reason != w.op.LastError || w.op.Since != nil {
+		if err := w.record(journal.Entry{Trouble: &journal.Trouble{Error: reason, Waiting: true}}); err != nil {
+			return err
+		}
+	}
+	return w.wait(maxRetryWait)
 }
 
 // restAfter is the time between a try that has failed and the next.
@@ -125,8 +152,12 @@ func (w *worker) end(end journal.End) error { return w.record(journal.Entry{End:
 // advise returns what the user should do about an error, and whether retrying is useless until then.
 func advise(err error) (advice string, hopeless bool) {
 	has := func(words ...string) bool { return containsAny(err.Error(), words...) }
-	stuck := (*stuckKey)(nil)
+	stuck, refusal := (*stuckKey)(nil), rule.Refusal(nil)
 	switch {
+	case errors.As(err, &refusal):
+		return refusal.Advice() + ", then resume the operation", false
+	case errors.As(err, new(notTakenOver)):
+		return "each try pauses the writes of its shard: check the logs of both nodes, then resume the operation", true
 	case errors.As(err, &stuck) && stuck.tooLarge:
 		return "make this key smaller and resume, or resume with force. All other slots have moved, and this one is " +
 			"still served", true

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -15,7 +17,7 @@ import (
 // Findings are the result of looking at an operation before it starts.
 type Findings struct {
 	Risks     []journal.Risk
-	Unchecked []string // what the nodes would not tell
+	Unchecked []string // what the nodes would not tell, and other warnings
 	Err       error    // a node did not answer
 }
 
@@ -42,7 +44,11 @@ func (e *examiner) risk(kind, format string, args ...any) {
 }
 
 func (e *examiner) unchecked(what string, node *topology.Member, reply string) {
-	text := fmt.Sprintf("the %s of %s could not be checked: %s", what, node.Address, reply)
+	e.warn("the %s of %s could not be checked: %s", what, node.Address, reply)
+}
+
+func (e *examiner) warn(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
 	if !slices.Contains(e.found.Unchecked, text) {
 		e.found.Unchecked = append(e.found.Unchecked, text)
 	}
@@ -62,21 +68,24 @@ func (e *examiner) examine() error {
 		return e.takeover()
 	case journal.Rolling:
 		return e.round()
+	case journal.Replicate:
+		node := e.seen.Node(e.op.Node)
+		return errors.Join(e.leaves(node), e.newReplica(node))
 	}
 	return nil
 }
 
-// Commands are tried with arguments that make them fail. Nodes check names and permissions before that.
+// Commands are tried with an argument that makes them fail.
 var (
-	trySetSlot  = []string{"CLUSTER", "SETSLOT", "-1", "STABLE"}
-	tryAddSlots = []string{"CLUSTER", "ADDSLOTS", "-1"}
-	tryMeet     = []string{"CLUSTER", "MEET", "-", "-"}
-	tryForget   = []string{"CLUSTER", "FORGET", "-"}
-	tryReset    = []string{"CLUSTER", "RESET", "-"}
-	tryFailover = []string{"CLUSTER", "FAILOVER", "-"}
-	tryReplica  = []string{"CLUSTER", "REPLICATE", "-"}
-	tryConfig   = []string{"CONFIG", "SET", "-", "-"}
-	tryShutdown = []string{"SHUTDOWN", "-"}
+	trySetSlot  = []string{"CLUSTER", "SETSLOT", rule.Invalid, "STABLE"}
+	tryAddSlots = []string{"CLUSTER", "ADDSLOTS", rule.Invalid}
+	tryMeet     = []string{"CLUSTER", "MEET", rule.Invalid, "-"}
+	tryForget   = []string{"CLUSTER", "FORGET", rule.Invalid}
+	tryReset    = []string{"CLUSTER", "RESET", rule.Invalid}
+	tryFailover = []string{"CLUSTER", "FAILOVER", rule.Invalid}
+	tryReplica  = []string{"CLUSTER", "REPLICATE", rule.Invalid}
+	tryConfig   = []string{"CONFIG", "SET", rule.Invalid, "-"}
+	tryShutdown = []string{"SHUTDOWN", rule.Invalid}
 )
 
 // permitted looks for commands that a node lacks, or denies to the controller's user.
@@ -122,6 +131,8 @@ func (e *examiner) assignment() error {
 			} else if keys > 0 {
 				e.risk("stray-keys", "%s has %d keys in slots %s, which clients would no longer reach: assign these "+
 					"slots to it", primary.Address, keys, used)
+			} else if err := e.hiddenKeys(primary); err != nil {
+				return err
 			}
 		}
 		if err := e.permitted(e.seen.Node(move.To), tryAddSlots); err != nil {
@@ -141,12 +152,19 @@ func (e *examiner) newNode() error {
 	if err := e.permittedOnAll(tryMeet); err != nil {
 		return err
 	}
+	return e.newReplica(node)
+}
+
+func (e *examiner) newReplica(node *topology.Member) error {
 	primary := e.seen.Node(e.op.ReplicaOf)
 	if primary == nil || !primary.Answers {
 		return nil // a primary without slots is examined when it gets some
 	}
-	e.readable(primary, node)
-	if limit := node.Stats.MaxMemory; limit > 0 && limit < primary.Stats.Memory {
+	// From 9.1 on, Valkey sends each replica a format that it can read, back to that of Redis 7.2.
+	if !isValkey(primary) || rule.Release(primary.Stats.Version) < 901 || formatOf(node.Stats.Version) < lastCommonFormat {
+		e.readable(primary, node)
+	}
+	if limit := node.Stats.MaxMemory; isTooSmall(limit, primary) {
 		e.risk("memory", "%s has a maxmemory of %s, and its primary %s uses %s", node.Address, size(limit),
 			primary.Address, size(primary.Stats.Memory))
 	}
@@ -155,12 +173,21 @@ func (e *examiner) newNode() error {
 
 func (e *examiner) removal() error {
 	node := e.seen.Node(e.op.Node)
-	if primary := e.seen.Node(node.Primary); primary != nil && node.Stats.LinkUp {
-		if err := e.enoughReplicas(primary, "without "+node.Address); err != nil {
-			return err
-		}
+	return errors.Join(e.leaves(node), e.permitted(node, tryReset), e.permittedOnAll(tryForget))
+}
+
+// leaves examines a node that leaves its shard.
+func (e *examiner) leaves(node *topology.Member) error {
+	if primary := e.seen.Node(node.Primary); primary != nil && node.Stats.LinkUp && primary.ID != e.op.ReplicaOf {
+		return e.enoughReplicas(primary, "without "+node.Address)
 	}
-	return errors.Join(e.permitted(node, tryReset), e.permittedOnAll(tryForget))
+	return nil
+}
+
+// isTooSmall reports whether a maxmemory is too small for the keys of a primary. A cache is always a little above its own.
+func isTooSmall(limit int64, primary *topology.Member) bool {
+	own := primary.Stats.MaxMemory
+	return limit > 0 && limit < primary.Stats.Memory && (own == 0 || limit < own)
 }
 
 // enoughReplicas looks for a primary that refuses writes if it loses a replica.
@@ -168,12 +195,33 @@ func (e *examiner) enoughReplicas(primary *topology.Member, when string) error {
 	if !primary.Answers || primary.Slots.Empty() {
 		return nil
 	}
-	least, err := e.option(primary, "min-replicas-to-write", 0)
-	if least > 0 && least == primary.Stats.Replicas {
+	good, least, err := e.replicasToWrite(primary)
+	if least > 0 && least == good {
 		e.risk("writes", "%s would refuse writes %s: it needs all of its replicas for min-replicas-to-write",
+			primary.Address, when)
+	} else if least == untold && good > 0 {
+		e.risk(rule.Unchecked, "%s may refuse writes %s: it has a min-replicas-to-write, and does not tell which",
 			primary.Address, when)
 	}
 	return err
+}
+
+// replicasToWrite returns how many replicas count for min-replicas-to-write, and that option. INFO tells if it is set.
+func (e *examiner) replicasToWrite(primary *topology.Member) (good, least int64, err error) {
+	replies, err := e.sendCommands(primary, []string{"INFO", "replication"})
+	if err != nil {
+		return 0, 0, err
+	}
+	_, rest, isSet := strings.Cut(replies[0].Text, "min_slaves_good_slaves:")
+	if !isSet {
+		return 0, 0, nil
+	}
+	_, _ = fmt.Sscan(rest, &good) // 0 if it is no number
+	least, err = e.option(primary, "min-replicas-to-write", untold)
+	if least == untold && good <= 1 {
+		least = 1
+	}
+	return good, least, err
 }
 
 func (e *examiner) takeover() error {
@@ -193,7 +241,7 @@ func (e *examiner) takeover() error {
 func (e *examiner) round() error {
 	if len(e.op.Config) > 0 {
 		e.lowerMaxMemory()
-		return e.permittedOnAll(tryConfig)
+		return errors.Join(e.permittedOnAll(tryConfig), e.modules())
 	}
 	for _, primary := range answering(e.seen) {
 		if err := e.enoughReplicas(primary, "while a replica restarts"); err != nil {
@@ -216,13 +264,42 @@ func (e *examiner) lowerMaxMemory() {
 	for name, value := range e.op.Config {
 		if limit := parseMemory(value); strings.EqualFold(name, "maxmemory") && limit > 0 {
 			for _, primary := range answering(e.seen) {
-				if primary.Stats.Memory > limit {
+				if isTooSmall(limit, primary) {
 					e.risk("memory", "%s uses %s, and would evict keys or refuse writes with a maxmemory of %s",
 						primary.Address, size(primary.Stats.Memory), size(limit))
 				}
 			}
 		}
 	}
+}
+
+// moduleFile finds a module that was loaded from a file, in MODULE LIST.
+var moduleFile = regexp.MustCompile(` path (\S*[/.]\S*) `)
+
+// modules looks for nodes that may not start after CONFIG REWRITE. It writes their modules into the file, and a server
+// that gets one on its command line as well, as in the official image of Redis 8, stops at the second.
+func (e *examiner) modules() error {
+	for i := range e.seen.Nodes {
+		node := &e.seen.Nodes[i]
+		if !node.Answers || e.op.Temporary {
+			continue
+		}
+		replies, err := e.ask(node.ID, node.Address, []string{"INFO", "server"}, []string{"INFO", "modules"},
+			[]string{"MODULE", "LIST"})
+		if err != nil {
+			return err
+		}
+		const advice = "CONFIG REWRITE adds them to its configuration file, and if its command line has them too, " +
+			"it does not start again. With temporary, the file stays as it is"
+		switch loaded := moduleFile.FindStringSubmatch(strings.Join(replies[2].List, " ")); {
+		case strings.Contains(replies[0].Text, "config_file:\r\n"):
+		case loaded != nil:
+			e.risk("modules", "%s has modules such as %.80s: "+advice, node.Address, loaded[1])
+		case replies[2].Err != "" && strings.Contains(replies[1].Text, "module:name="):
+			e.risk(rule.Unchecked, "%s has modules, and does not tell whether they are built in: "+advice, node.Address)
+		}
+	}
+	return nil
 }
 
 // parseMemory reads an amount such as "2gb"; 0 if it is none.
@@ -279,8 +356,15 @@ func (e *examiner) readable(from, to *topology.Member) {
 	if written > read || read >= valkeyFormat && written > lastCommonFormat && written < valkeyFormat {
 		e.risk("version", "%s (%s) cannot read the RDB format of %s (%s)", to.Address, to.Stats.Version, from.Address,
 			from.Stats.Version)
+	} else if newer := rule.Release(from.Stats.Version); newer > lastKnown[isValkey(from)] &&
+		(isValkey(from) != isValkey(to) || newer > rule.Release(to.Stats.Version)) {
+		e.risk(rule.Unchecked, "%s (%s) may not read the RDB format of %s (%s), a release that this controller "+
+			"does not know", to.Address, to.Stats.Version, from.Address, from.Stats.Version)
 	}
 }
+
+// lastKnown has the last releases of Redis and of Valkey whose format is known.
+var lastKnown = map[bool]int{false: 808, true: 901}
 
 const (
 	lastCommonFormat = 11 // the last RDB version that Redis and Valkey share
@@ -289,12 +373,10 @@ const (
 
 // formatOf returns the RDB version of a release, as Stats.Version has it; 0 if it is unknown.
 func formatOf(version string) int {
-	var major, minor int
-	number, valkey := strings.CutPrefix(version, "valkey ")
-	if _, err := fmt.Sscanf(number, "%d.%d", &major, &minor); err != nil {
+	valkey := strings.HasPrefix(version, "valkey ")
+	switch release := rule.Release(version); {
+	case release == 0:
 		return 0
-	}
-	switch release := major*100 + minor; {
 	case valkey && release >= 900:
 		return valkeyFormat
 	case valkey:

@@ -4,9 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
@@ -26,6 +29,10 @@ func (e *examiner) moves() error {
 			slots := incoming[id].And(source.Slots)
 			if source == target || slots.Empty() {
 				continue
+			}
+			if target.Slots.Empty() && source.Slots.Without(e.op.Slots()).Empty() {
+				e.warn("%s has no slots, and gets some of %s: if it was drained to be removed, give it the weight 0",
+					target.Address, source.Address)
 			}
 			found, err := e.pair(source, target, slots)
 			if refused := (*refusal)(nil); errors.As(err, &refused) && isDenied(refused.reply) {
@@ -55,9 +62,13 @@ func (e *examiner) pair(source, target *topology.Member, slots topology.Slots) (
 
 // keysOf looks for keys that the target cannot take.
 func (e *examiner) keysOf(source, target *topology.Member, slots topology.Slots) (weight, error) {
-	largest, err := e.largestKey(source)
+	timeout, err := e.option(source, "cluster-node-timeout", untold)
 	if err != nil {
 		return weight{}, err
+	}
+	largest := timeout * bytesPerSecond / 1000
+	if timeout == untold {
+		largest = bytesPerSecond // hardly any cluster has less than a second
 	}
 	var sample int64 // with one key of each slot, unless the sizes can matter
 	if target.Stats.MaxMemory > 0 || source.Stats.Memory > largest {
@@ -70,7 +81,10 @@ func (e *examiner) keysOf(source, target *topology.Member, slots topology.Slots)
 	if found.denied != "" && sample > 0 {
 		e.unchecked("sizes of the keys", source, found.denied)
 	}
-	if found.most > largest {
+	if found.most > largest && timeout == untold {
+		e.risk(rule.Unchecked, "the key %.80q on %s has %s, and the node does not tell whether its node timeout "+
+			"allows for moving that", found.heaviest, source.Address, size(found.most))
+	} else if found.most > largest {
 		e.risk("large-key", "the key %.80q on %s has %s: moving it could block both nodes for longer than the node "+
 			"timeout", found.heaviest, source.Address, size(found.most))
 	}
@@ -95,9 +109,55 @@ func (e *examiner) strayKeys(source, target *topology.Member, slots topology.Slo
 	if keys > 0 {
 		e.risk("stray-keys", "%s has %d keys in slots %s of %s, which would become visible", target.Address, keys, used,
 			source.Address)
+	} else if err == nil {
+		return e.hiddenKeys(target)
 	}
 	return err
 }
+
+// hiddenKeys looks for keys in slots that a primary neither owns nor imports. From 8.4 on Redis counts none there, so
+// they only show in the total, and their slots are unknown. One transaction has both, since clients write.
+func (e *examiner) hiddenKeys(node *topology.Member) error {
+	if isValkey(node) || rule.Release(node.Stats.Version) < 804 || node.Stats.Keys == 0 {
+		return nil
+	}
+	counted := node.Slots
+	for slot := range node.Importing {
+		counted.Add(slot)
+	}
+	replies, err := e.ask(node.ID, node.Address, slices.Concat(
+		[][]string{{"MULTI"}, {"INFO", "keyspace"}, {"CLUSTER", "INFO"}, {"CLUSTER", "NODES"}},
+		forEach(counted, "CLUSTER", "COUNTKEYSINSLOT"), [][]string{{"EXEC"}})...)
+	if err != nil {
+		return err
+	}
+	exec := replies[len(replies)-1]
+	if len(exec.List) != 3+counted.Count() {
+		e.risk(rule.Unchecked, "%s does not tell whether it has keys in slots of others: %s", node.Address, exec.Err)
+		return nil
+	}
+	var hidden int64
+	_, total, _ := strings.Cut(exec.List[0], "db0:keys=")
+	_, _ = fmt.Sscanf(total, "%d", &hidden) // 0 if there are none
+	for _, count := range exec.List[3:] {
+		keys, _ := strconv.ParseInt(count, 10, 64)
+		hidden -= keys
+	}
+	view, err := topology.ParseView(exec.List[2], node.Address)
+	if err != nil {
+		return err
+	}
+	own := view.Node(view.Self)
+	isSteady := own.Slots == node.Slots && maps.Equal(own.Importing, node.Importing) && !migrates.MatchString(exec.List[1])
+	if hidden > 0 && isSteady {
+		e.risk("stray-keys", "%s has %d keys in slots that it does not own, and does not tell in which", node.Address,
+			hidden)
+	}
+	return nil
+}
+
+// migrates finds in CLUSTER INFO that keys arrive or leave by an atomic migration.
+var migrates = regexp.MustCompile(`cluster_slot_migration_active_(tasks|trim_running):[1-9]`)
 
 // commandsOf tries the commands that move keys one by one, unless the nodes need none of them.
 func (e *examiner) commandsOf(source, target *topology.Member, found weight) error {
@@ -106,7 +166,7 @@ func (e *examiner) commandsOf(source, target *topology.Member, found weight) err
 	}
 	ofTarget := [][]string{trySetSlot}
 	if found.bytes > 0 {
-		ofTarget = append(ofTarget, []string{"RESTORE-ASKING", found.heaviest, "-1", ""})
+		ofTarget = append(ofTarget, []string{"RESTORE-ASKING", found.heaviest, rule.Invalid, ""})
 	}
 	tryMigrate := migration(target, transfer{}, migrateTimeout, "COPY") // of no keys
 	return errors.Join(e.permitted(target, ofTarget...), e.permitted(source, trySetSlot, tryMigrate))
@@ -114,21 +174,17 @@ func (e *examiner) commandsOf(source, target *topology.Member, found weight) err
 
 // writable looks for a node that refuses writes.
 func (e *examiner) writable(node *topology.Member) error {
-	replies, err := e.sendCommands(node, []string{"INFO", "replication"}, []string{"INFO", "persistence"})
+	good, least, err := e.replicasToWrite(node)
+	if err != nil {
+		return err
+	} else if good < least {
+		e.risk("writes", "%s has too few replicas for its min-replicas-to-write", node.Address)
+	}
+	replies, err := e.sendCommands(node, []string{"INFO", "persistence"})
 	if err != nil {
 		return err
 	}
-	if _, rest, needsReplicas := strings.Cut(replies[0].Text, "min_slaves_good_slaves:"); needsReplicas {
-		var good int64
-		_, _ = fmt.Sscan(rest, &good) // 0 if it is no number
-		least, err := e.option(node, "min-replicas-to-write", 1)
-		if err != nil {
-			return err
-		} else if good < least {
-			e.risk("writes", "%s has too few replicas for its min-replicas-to-write", node.Address)
-		}
-	}
-	if containsAny(replies[1].Text, "aof_last_write_status:err", "rdb_last_bgsave_status:err") {
+	if containsAny(replies[0].Text, "aof_last_write_status:err", "rdb_last_bgsave_status:err") {
 		e.risk("writes", "%s cannot write to its disk, and may refuse writes", node.Address)
 	}
 	return nil

@@ -1,10 +1,12 @@
 package work
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -22,6 +24,9 @@ func (w *worker) roll() (done bool, err error) {
 	if node == nil {
 		return true, w.noteLeftOut(seen)
 	}
+	if rule.IsLoading(node) {
+		return false, w.synchronizing(seen, node)
+	}
 	if !node.Answers {
 		return false, fmt.Errorf("%s does not answer: start it again, unless a service manager does", node.Address)
 	}
@@ -33,10 +38,17 @@ func (w *worker) roll() (done bool, err error) {
 
 // configure sets the options on a node, and has it write them to its configuration file.
 func (w *worker) configure(node *topology.Member) error {
+	// Some options only fit together, such as a certificate and its key. Before Redis 7, a command takes one.
+	commands := [][]string{}
 	for _, name := range slices.Sorted(maps.Keys(w.op.Config)) {
-		if _, err := w.sendCommands(node, []string{"CONFIG", "SET", name, w.op.Config[name]}); err != nil {
-			return err
+		if len(commands) == 0 || rule.Release(node.Stats.Version) < 700 {
+			commands = append(commands, []string{"CONFIG", "SET"})
 		}
+		last := &commands[len(commands)-1]
+		*last = append(*last, name, w.op.Config[name])
+	}
+	if _, err := w.send(node, &Step{Commands: commands}); err != nil {
+		return err
 	}
 	if !w.op.Temporary {
 		replies, err := w.ask(node.ID, node.Address, []string{"CONFIG", "REWRITE"})
@@ -90,7 +102,7 @@ func (w *worker) restart(seen *topology.Cluster, node *topology.Member) error {
 	stopping := w.op.Stopping
 	if stopping != nil && stopping.Run != node.Stats.Run {
 		if !node.IsPrimary() && !node.Stats.LinkUp {
-			return fmt.Errorf("%s has restarted and is still synchronizing with its primary", node.Address)
+			return w.synchronizing(seen, node)
 		}
 		return w.record(journal.Entry{Progress: &journal.Progress{Finished: node.ID}})
 	}
@@ -99,7 +111,7 @@ func (w *worker) restart(seen *topology.Cluster, node *topology.Member) error {
 		if successor == nil {
 			return fmt.Errorf("%s has slots but no replica that can take over", node.Address)
 		}
-		_, err := w.takeOver(successor.ID, "")
+		_, err := w.takeOver(successor.ID, node.ID, "")
 		return err
 	}
 	if stopping == nil {
@@ -113,8 +125,8 @@ func (w *worker) restart(seen *topology.Cluster, node *topology.Member) error {
 	if err == nil && replies[0].Err != "" {
 		return &refusal{node: node.Address, command: []string{"SHUTDOWN"}, reply: replies[0].Err}
 	}
-	if w.stopped {
-		return errStopped
+	if w.stopped || errors.As(err, new(rule.Refusal)) {
+		return err
 	}
 	return fmt.Errorf("%s was stopped: start it again, unless a service manager does", node.Address)
 }

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -73,6 +74,7 @@ func Of(op *journal.Operation, defect Defect) Course {
 		journal.Failover:  (*worker).failover,
 		journal.Formation: (*worker).form,
 		journal.Rolling:   (*worker).roll,
+		journal.Replicate: (*worker).follow,
 	}
 	return course(op, defect, func(w *worker) error {
 		return w.untilDone(func() (bool, error) { return kinds[op.Kind](w) })
@@ -93,13 +95,18 @@ type worker struct {
 	trusting bool
 	// byKey has the targets to which an atomic migration has failed.
 	byKey map[string]bool
+	// fullSyncs has for each replica that was waited for how many its primary had begun at first.
+	fullSyncs map[string]int64
+	// roundTrip is how long a node takes for a command that gives it little to do.
+	roundTrip time.Duration
 }
 
 // course makes a Course of a function. Its error needs no handling: the function records how the operation ends.
 func course(op *journal.Operation, defect Defect, walk func(*worker) error) Course {
 	return func(yield func(*Step) bool) {
 		trusting := defect == trustMemoryAfterRestart && len(op.Origins) > 0
-		_ = walk(&worker{yield: yield, op: op, defect: defect, trusting: trusting, byKey: map[string]bool{}})
+		_ = walk(&worker{yield: yield, op: op, defect: defect, trusting: trusting, byKey: map[string]bool{},
+			fullSyncs: map[string]int64{}})
 	}
 }
 
@@ -191,7 +198,7 @@ func (w *worker) askBy(node, name string, step *Step) ([]Reply, error) {
 	}
 	step.Node, step.Timeout = node, cmp.Or(step.Timeout, commandTimeout)
 	if err := w.do(step); err != nil {
-		if errors.Is(err, errStopped) {
+		if errors.Is(err, errStopped) || errors.As(err, new(rule.Refusal)) {
 			return nil, err
 		}
 		return nil, fmt.Errorf("%s does not answer: %w", name, err)

@@ -1,0 +1,142 @@
+package rule
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// effect is what a command does to its node.
+type effect int
+
+const (
+	reads      effect = iota
+	configures        // it changes neither keys, nor roles, nor who owns a slot
+	meets             // the node at the address other
+	forgets           // the node other
+	erases            // its keys are lost, or replaced by those of another shard
+	promotes          // its keys replace those of the others in its shard; other is the mode
+	assigns           // it gets slots without their keys
+	claims            // the node other becomes the owner of slots
+	sends             // keys go to the node with the id or address other
+	receives          // keys come to it
+	unknown
+)
+
+// change is what commands of one kind do.
+type change struct {
+	effect effect
+	other  string
+	slots  topology.Slots
+	name   string // of the command
+}
+
+// Invalid is an argument with which a command is only tried: nodes check names and permissions before they refuse it.
+const Invalid = "-1"
+
+var reading = []string{
+	"PING", "INFO", "MULTI", "EXEC", "ASKING", "EXISTS", "MEMORY USAGE", "CONFIG GET", "ACL LIST", "MODULE LIST",
+	"FUNCTION LIST", "FUNCTION DUMP", "CLIENT LIST", "CLIENT SETNAME", "CLUSTER NODES", "CLUSTER INFO",
+	"CLUSTER COUNTKEYSINSLOT", "CLUSTER GETKEYSINSLOT", "CLUSTER SLOT-STATS", "CLUSTER GETSLOTMIGRATIONS",
+}
+
+// Reads reports whether none of these commands changes a node.
+func Reads(commands [][]string) bool { return len(changesOf(commands)) == 0 }
+
+// IsGrave reports whether commands change roles or members, or delete keys. They need a view from just before, while a
+// move sends too many for that.
+func IsGrave(commands [][]string) bool {
+	return slices.ContainsFunc(changesOf(commands), func(c change) bool {
+		return slices.Contains([]effect{meets, erases, promotes, assigns}, c.effect)
+	})
+}
+
+// IsFailover reports whether commands have a replica take over, for which the rule needs View.NodeTimeout.
+func IsFailover(commands [][]string) bool {
+	return slices.ContainsFunc(changesOf(commands), func(c change) bool { return c.effect == promotes })
+}
+
+// changesOf returns what commands do, with the slots of equal ones together.
+func changesOf(commands [][]string) (all []change) {
+	for _, command := range commands {
+		one := changeOf(command)
+		if one.effect == reads {
+			continue
+		}
+		i := slices.IndexFunc(all, func(c change) bool { return c.effect == one.effect && c.other == one.other })
+		if i < 0 {
+			all = append(all, one)
+		} else {
+			all[i].slots = all[i].slots.Or(one.slots)
+		}
+	}
+	return all
+}
+
+func changeOf(command []string) change {
+	name, args := command[0], command[1:]
+	if len(args) > 0 && !slices.Contains([]string{"INFO", "EXISTS", "MIGRATE", "RESTORE-ASKING", "SHUTDOWN"}, name) {
+		name, args = name+" "+args[0], args[1:]
+	}
+	arg := func(i int) string {
+		if i < len(args) {
+			return args[i]
+		}
+		return ""
+	}
+	c := change{name: name}
+	switch {
+	case slices.Contains(reading, name), arg(0) == Invalid && name != "RESTORE-ASKING":
+	case name == "RESTORE-ASKING" && arg(1) == Invalid, name == "MIGRATE" && arg(len(args)-2) == "COPY" &&
+		arg(len(args)-1) == "KEYS":
+	case name == "MIGRATE":
+		c.effect, c.other = sends, joinAddress(arg(0), arg(1))
+	case name == "CLUSTER MEET":
+		c.effect, c.other = meets, joinAddress(arg(0), arg(1))
+	case name == "CLUSTER FORGET":
+		c.effect, c.other = forgets, arg(0)
+	case name == "SHUTDOWN", name == "CLUSTER RESET", name == "CLUSTER REPLICATE":
+		c.effect = erases
+	case name == "CLUSTER FAILOVER":
+		c.effect, c.other = promotes, arg(0)
+	case name == "CLUSTER ADDSLOTS":
+		c.effect, c.slots = assigns, slotsIn(arg(0), arg(0))
+	case name == "CLUSTER SETSLOT":
+		c.effect = map[string]effect{"NODE": claims, "MIGRATING": sends, "IMPORTING": receives}[arg(1)]
+		if c.other, c.slots = arg(2), slotsIn(arg(0), arg(0)); c.effect == reads {
+			c.effect = configures
+		}
+	case name == "CLUSTER MIGRATESLOTS" && len(args) > 3:
+		c.effect, c.other, c.slots = sends, arg(len(args)-1), slotsIn(args[1:len(args)-2]...)
+	case name == "CLUSTER MIGRATION" && arg(0) == "IMPORT":
+		c.effect, c.slots = receives, slotsIn(args[1:]...)
+	case name == "CLUSTER MIGRATION" && arg(0) == "STATUS":
+	case name == "CLUSTER MIGRATION" && arg(0) == "CANCEL", slices.Contains([]string{"CONFIG SET", "CONFIG REWRITE",
+		"FUNCTION RESTORE", "CLUSTER BUMPEPOCH", "CLUSTER SET-CONFIG-EPOCH", "CLUSTER CANCELSLOTMIGRATIONS"}, name):
+		c.effect = configures
+	default:
+		c.effect = unknown
+	}
+	return c
+}
+
+// slotsIn returns the slots of ranges, each given by its first and last.
+func slotsIn(bounds ...string) (slots topology.Slots) {
+	for pair := range slices.Chunk(bounds, 2) {
+		first, _ := strconv.Atoi(pair[0])
+		last, _ := strconv.Atoi(pair[len(pair)-1])
+		for slot := max(first, 0); slot <= min(last, topology.SlotCount-1); slot++ {
+			slots.Add(slot)
+		}
+	}
+	return slots
+}
+
+func joinAddress(host, port string) string {
+	if strings.Contains(host, ":") {
+		return "[" + host + "]:" + port
+	}
+	return host + ":" + port
+}

@@ -1,0 +1,196 @@
+package rule
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// This file asks: after this step, does each slot still have its data?
+
+// covers reports whether one node has all writes that another has. Both answer.
+func (v *View) covers(keeper, holder *topology.Member) bool {
+	kept, held := v.Copies[keeper.ID], v.Copies[holder.ID]
+	switch {
+	case !kept.IsKnown || !held.IsKnown:
+		return false
+	case holder.Stats.Keys == 0:
+		return true
+	case kept.History == held.History: // a primary is ahead, although it may have answered earlier
+		return keeper.IsPrimary() || keeper.Stats.Offset >= holder.Stats.Offset
+	}
+	return kept.Former == held.History && kept.FormerEnd >= holder.Stats.Offset
+}
+
+// fellows returns the other members of a node's shard. A primary that has become a replica has taken its own along.
+func (v *View) fellows(node *topology.Member) (fellows []*topology.Member) {
+	if !node.IsPrimary() && node.Primary == "" {
+		return nil // it has lost its primary from sight
+	}
+	ids := v.Shard(node.ID)
+	ids = append(ids, v.Shard(ids[0])...)
+	for i := range v.Nodes {
+		if other := &v.Nodes[i]; other != node && slices.Contains(ids, other.ID) {
+			fellows = append(fellows, other)
+		}
+	}
+	return fellows
+}
+
+// isKept reports whether another node has all that a node has, and serves it or is able to take over.
+func (v *View) isKept(node *topology.Member) bool {
+	return v.Copies[node.ID].IsKnown && node.Stats.Keys == 0 || slices.ContainsFunc(v.fellows(node),
+		func(keeper *topology.Member) bool { return isUp(keeper) && v.covers(keeper, node) })
+}
+
+// keysOf describes the keys of a node for a user.
+func (v *View) keysOf(node *topology.Member) string {
+	keys := "the keys"
+	if node.Answers && v.Copies[node.ID].IsKnown {
+		keys = fmt.Sprintf("%d keys", node.Stats.Keys)
+	}
+	if slots := v.shardSlots(node); !slots.Empty() {
+		return fmt.Sprintf("%s of slots %.100s", keys, slots)
+	}
+	return keys
+}
+
+// rescue says how a replica's keys are served again.
+func (v *View) rescue(replica *topology.Member) string {
+	mode := "takeover"
+	if Electable(v.Cluster, replica) == nil && !v.SlotsOf(replica.Primary).Empty() {
+		mode = "force"
+	}
+	return fmt.Sprintf("to serve them, fail over to %s with the mode %s", replica.Address, mode)
+}
+
+// erase checks a step after which a node no longer has its keys, or, after a restart, cannot take over with them.
+func (c *check) erase(node *topology.Member) {
+	primary := c.Node(node.Primary)
+	switch {
+	case !node.Answers && !c.isKeptUnseen(node):
+		c.lose(Unchecked, node, "%s does not answer, and may have the last copy of %s", c.Name(node.ID), c.keysOf(node))
+	case !node.Answers:
+	case !c.Copies[node.ID].IsKnown:
+		c.lose(Unchecked, node, "%s refuses INFO, and may have the last copy of %s", node.Address, c.keysOf(node))
+	case node.IsPrimary() && !node.Slots.Empty():
+		c.refuse(LastCopy, "%s serves %s", node.Address, c.keysOf(node))
+	case node.IsPrimary() && node.Stats.Keys > 0:
+		c.lose(LastCopy, node, "%s has %s in slots that it does not serve", node.Address, c.keysOf(node))
+	case node.IsPrimary():
+	case c.isKept(node):
+		if !isUp(primary) && c.Copies[node.ID].WasLinked && !c.shardSlots(node).Empty() {
+			c.risk(PrimaryDown, "the primary of %s is down, and its shard needs its replicas", node.Address)
+		}
+	case !isUp(primary):
+		c.lose(LastCopy, node, "%s has the last copy of %s, since its primary is down; %s", node.Address,
+			c.keysOf(node), c.rescue(node))
+	case primary.Stats.Keys < node.Stats.Keys:
+		c.lose(LastCopy, node, "%s has %s, and its primary %s has other data with %d keys, as after a restart",
+			node.Address, c.keysOf(node), primary.Address, primary.Stats.Keys)
+	default:
+		c.risk(Unchecked, "%s has not synchronized with %s, so it is not known whether that has its %s", node.Address,
+			primary.Address, c.keysOf(node))
+	}
+}
+
+// isKeptUnseen is isKept for a node that does not answer: it has no slots, or its shard is served without it.
+func (v *View) isKeptUnseen(node *topology.Member) bool {
+	if node.IsPrimary() {
+		return v.SlotsOf(node.ID).Empty()
+	}
+	return slices.ContainsFunc(v.fellows(node), func(keeper *topology.Member) bool {
+		return isUp(keeper) && (keeper.IsPrimary() || v.Copies[keeper.ID].WasLinked)
+	})
+}
+
+// forget checks a step after which a node cannot come back, and its replicas cannot be elected.
+func (c *check) forget(id string) {
+	node := c.Node(id)
+	if node == nil {
+		return
+	}
+	if !node.Answers {
+		c.erase(node)
+	}
+	if c.SlotsOf(id).Empty() {
+		return
+	}
+	if node.Answers {
+		c.refuse(LastCopy, "%s serves %s", node.Address, c.keysOf(node))
+	}
+	for _, replica := range c.Replicas(id) {
+		if replica.Answers && replica.Stats.Keys > 0 || !replica.Answers && c.mayRun(replica) {
+			c.lose(LastCopy, replica, "%s has the last copy of %s, and can only be elected while its primary is known",
+				c.Name(replica.ID), c.keysOf(replica))
+		}
+	}
+}
+
+// assign checks a step that gives a node slots without keys. Whoever has those keys deletes them when it hears of it.
+func (c *check) assign(target *topology.Member, slots topology.Slots) {
+	for i := range c.Nodes {
+		node := &c.Nodes[i]
+		if node == target || node.Primary == target.ID || c.Copies[node.ID].IsKnown && node.Stats.Keys == 0 {
+			continue
+		}
+		held := c.shardSlots(node)
+		if held.Empty() && !node.IsPrimary() && !isUp(c.Node(node.Primary)) {
+			held = slots // nobody knows any more what its shard had
+		}
+		switch {
+		case held.And(slots).Empty():
+		case !node.Answers:
+			c.lose(Unchecked, node, "%s does not answer, and may have the last copy of the keys in slots %.100s",
+				c.Name(node.ID), held.And(slots))
+		case node.IsPrimary():
+			c.lose(LastCopy, node, "%s still serves %s", node.Address, c.keysOf(node))
+		default:
+			c.lose(LastCopy, node, "%s has the last copy of %s; %s", node.Address, c.keysOf(node), c.rescue(node))
+		}
+	}
+}
+
+// claim checks a step with which a node takes slots. Only their owner can show that it has handed over all keys.
+func (c *check) claim(node *topology.Member, change change) {
+	if change.other != node.ID {
+		return // it is only told of the owner
+	}
+	shard := c.Shard(node.ID)
+	for _, move := range c.intent.Moves {
+		if slices.Contains(move.Shard, node.ID) {
+			shard = append(shard, move.Shard...)
+		}
+	}
+	for slot := range change.slots.Without(node.Slots).All() {
+		if owner := c.Node(c.Owner[slot]); owner != nil && !owner.Answers && !slices.Contains(shard, owner.ID) {
+			c.refuse(Unchecked, "%s does not answer, and may still have keys of its slots", c.Name(owner.ID))
+		}
+	}
+}
+
+// send checks a step with which keys go to a target, or slots are opened for that.
+func (c *check) send(target *topology.Member, change change) {
+	switch {
+	case target == nil:
+		c.refuse(NotReady, "no node of the cluster answers at %s", change.other)
+	case !isUp(target) || !target.IsPrimary():
+		c.refuse(NotReady, "%s cannot take keys: it is down, or no primary", c.Name(target.ID))
+	}
+	if change.slots.Empty() {
+		return
+	}
+	// A shard that gives its last slot away follows the new owner, and drops what its primary did not have.
+	leaving := c.intent.Slots()
+	for _, source := range c.Primaries() {
+		if source == target || source.Slots.And(change.slots).Empty() || !source.Slots.Without(leaving).Empty() {
+			continue
+		}
+		for _, replica := range c.Replicas(source.ID) {
+			if replica.Stats.Keys > source.Stats.Keys && !c.Copies[replica.ID].IsSyncing && !c.covers(source, replica) {
+				c.erase(replica)
+			}
+		}
+	}
+}

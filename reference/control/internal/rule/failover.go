@@ -1,0 +1,106 @@
+package rule
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// failover checks a step after which the other nodes of a shard drop their keys, and take those of a replica.
+func (c *check) failover(replica *topology.Member, mode string) {
+	if replica.IsPrimary() {
+		return // it refuses the command
+	}
+	primary := c.Node(replica.Primary)
+	switch {
+	case !replica.Answers:
+		c.refuse(NotReady, "%s cannot take over: %s", c.Name(replica.ID), replica.Trouble)
+	case isUp(primary) && replica.Stats.LinkUp && c.Copies[replica.ID].History == c.Copies[primary.ID].History:
+		if mode != "TAKEOVER" {
+			c.restAfterElection(replica)
+		}
+	case mode != "":
+		for _, other := range c.fellows(replica) {
+			c.overrule(replica, other)
+		}
+	case isUp(primary):
+		c.refuse(NotReady, "%s is not synchronized with its primary %s, so a planned failover cannot end well",
+			replica.Address, primary.Address)
+	default:
+		c.refuse(NotReady, "a planned failover needs the primary of %s, which is down and has had %s; %s",
+			replica.Address, c.keysOf(replica), c.rescue(replica))
+	}
+}
+
+// overrule checks what another node of the shard loses to a replica that takes over without a link to its primary.
+func (c *check) overrule(replica, other *topology.Member) {
+	own := c.Copies[replica.ID]
+	switch {
+	case other.Answers && c.covers(replica, other):
+	case other.Answers && own.IsKnown && c.Copies[other.ID].History == own.History:
+		c.lose(LastCopy, other, "%s has %s, with %d bytes of writes that %s lacks", other.Address, c.keysOf(other),
+			other.Stats.Offset-replica.Stats.Offset, replica.Address)
+	case other.Answers:
+		c.lose(LastCopy, other, "%s has %s, which %s has not copied", other.Address, c.keysOf(other), replica.Address)
+	case own.IsKnown && !own.WasLinked && replica.Stats.Keys == 0:
+		c.lose(LastCopy, other, "%s is empty, and %s would drop %s when it returns", replica.Address, c.Name(other.ID),
+			c.keysOf(other))
+	case !replica.Stats.LinkUp && c.mayRun(other):
+		c.lose(Unchecked, other, "%s does not answer, but seems to run, and may have writes that %s lacks",
+			c.Name(other.ID), replica.Address)
+	}
+}
+
+// restAfterElection holds a failover back while an earlier election would spoil it. Primaries do not vote twice for one
+// shard within two node timeouts. For as long, a replica of Redis counts the votes of its last election again, and
+// takes over without a new epoch, which loses writes; for as long again it starts none, while writes are paused.
+func (c *check) restAfterElection(replica *topology.Member) {
+	const leastElection = 2 * time.Second
+	election := max(2*c.NodeTimeout, leastElection)
+	if c.NodeTimeout == 0 || votesAnytime(replica.Stats.Version) {
+		return
+	}
+	for _, candidate := range c.Replicas(replica.Primary) {
+		rest, own := election, c.Copies[candidate.ID]
+		if candidate == replica && replica.Stats.Reference {
+			continue
+		} else if candidate == replica {
+			rest *= 2
+		}
+		if own.Elections > 0 && own.Quiet <= rest {
+			c.refuse(RecentElection, "%s may have stood for election in the last %v, so the failover waits",
+				candidate.Address, rest)
+		}
+	}
+}
+
+// votesAnytime reports whether a release begins a new election for each manual failover: Valkey does from 8.1 on.
+func votesAnytime(version string) bool {
+	return strings.HasPrefix(version, "valkey ") && Release(version) >= 801
+}
+
+// Electable returns an error unless a majority of the primaries can vote for the replica. A primary votes on its own
+// link to the replica, which it lacks for a moment after the replica has restarted. A replica that has lost an election
+// starts no other for four node timeouts, while each further CLUSTER FAILOVER pauses the clients in vain.
+func Electable(seen *topology.Cluster, replica *topology.Member) error {
+	voters, ready := 0, 0
+	for i := range seen.Nodes {
+		primary := &seen.Nodes[i]
+		if seen.SlotsOf(primary.ID).Empty() {
+			continue
+		}
+		if voters++; !primary.Answers {
+			continue
+		}
+		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && !n.IsPrimary() {
+			ready++
+		}
+	}
+	if ready <= voters/2 {
+		return fmt.Errorf("%s needs the votes of a majority, but only %d of %d primaries reach it as a replica",
+			replica.Address, ready, voters)
+	}
+	return nil
+}

@@ -1,0 +1,60 @@
+package rule
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// Foresee returns steps that stand for what is left of an operation, so that a request can be refused before it begins.
+// It leaves out those that only come after the cluster has changed, such as the restart of a primary.
+func Foresee(seen *topology.Cluster, op *journal.Operation) (steps []Step) {
+	add := func(node *topology.Member, command ...string) {
+		if node != nil && !slices.Contains(op.Finished, node.ID) {
+			steps = append(steps, Step{node.ID, [][]string{command}})
+		}
+	}
+	for _, move := range op.Moves {
+		target := seen.Acting(move.Shard)
+		if target == nil {
+			continue // the operation waits for one
+		}
+		step := Step{Node: target.ID}
+		for slot := range move.Slots.Without(op.Done).All() {
+			command := []string{"CLUSTER", "SETSLOT", strconv.Itoa(slot), "IMPORTING"}
+			if op.Kind == journal.Assign {
+				command = []string{"CLUSTER", "ADDSLOTS", strconv.Itoa(slot)}
+			}
+			step.Commands = append(step.Commands, command)
+		}
+		steps = append(steps, step)
+	}
+	var some *topology.Member // that answers
+	for i := range seen.Nodes {
+		if node := &seen.Nodes[i]; node.Answers && node.ID != op.Node {
+			some = node
+			if op.Kind == journal.Rolling && len(op.Config) == 0 && node.Slots.Empty() {
+				add(node, "SHUTDOWN")
+			}
+		}
+	}
+	switch subject := seen.Node(op.Node); {
+	case op.Kind == journal.AddNode, op.Kind == journal.Rolling:
+		add(some, "CONFIG", "SET") // for the members
+	case op.Kind == journal.Failover:
+		add(subject, "CLUSTER", "FAILOVER", strings.ToUpper(op.Mode))
+	case op.Kind == journal.Replicate:
+		add(subject, "CLUSTER", "REPLICATE")
+	case op.Kind == journal.Remove && subject != nil && op.Slots().Without(op.Done).Empty():
+		for _, node := range append(seen.Replicas(subject.ID), subject) {
+			if node.Answers {
+				add(node, "CLUSTER", "RESET")
+			}
+		}
+		add(some, "CLUSTER", "FORGET", subject.ID)
+	}
+	return steps
+}

@@ -1,0 +1,163 @@
+// Package rule decides whether a controller may send commands that change a node. It is pure, and asks:
+//
+//  1. Is this still my cluster? (members.go)
+//  2. Does each slot still have its data afterwards, on a node that serves it or can take over? (copies.go,
+//     failover.go)
+//  3. Could all of that be found out? If not, that is an objection too.
+//
+// commands.go says what commands change, view.go what is known of the nodes, and foresee.go which steps a request
+// leads to.
+package rule
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// Step is commands for one node, which is given by its id, or by its address if it is no member.
+type Step struct {
+	Node     string
+	Commands [][]string
+}
+
+// Intent is what a step is for.
+type Intent struct {
+	journal.Spec
+	// Changing has the nodes that other operations add or remove, so that only some members know them.
+	Changing []string
+}
+
+// Kinds of objections.
+const (
+	Members        = "members"         // the nodes do not agree on who belongs to the cluster, or one is a stranger
+	LastCopy       = "last-copy"       // keys would be lost
+	NotReady       = "not-ready"       // a node cannot take the keys or the role that it is to get
+	PrimaryDown    = "primary-down"    // a shard would lose a replica while it needs one
+	Unchecked      = "unchecked"       // something could not be found out
+	RecentElection = "recent-election" // a failover has to wait
+)
+
+// Objection is a reason against a step. Force overrules it, unless it is firm or names a node in DropKeysOf.
+type Objection struct {
+	journal.Risk
+	IsFirm bool
+}
+
+// Stands reports whether an objection holds against what the user has accepted.
+func (o Objection) Stands(spec journal.Spec) bool {
+	if holder := o.DropKeysOf; holder != "" {
+		return !slices.Contains(spec.DropKeysOf, holder) && (spec.Mode != journal.Lost || spec.Node != holder)
+	}
+	return o.IsFirm || !spec.Force
+}
+
+// Refusal is the objections that stand against a step.
+type Refusal []Objection
+
+func (r Refusal) Error() string {
+	var details []string
+	for _, objection := range r {
+		details = append(details, objection.Detail)
+	}
+	return strings.Join(details, "; ")
+}
+
+// Only reports whether all objections are of these kinds.
+func (r Refusal) Only(kinds ...string) bool {
+	return !slices.ContainsFunc(r, func(o Objection) bool { return !slices.Contains(kinds, o.Kind) })
+}
+
+// Advice says what would let the step go on.
+func (r Refusal) Advice() string {
+	var holders []string
+	force := false
+	for _, objection := range r {
+		switch {
+		case objection.IsFirm:
+			return "Correct this first"
+		case objection.DropKeysOf == "":
+			force = true
+		case !slices.Contains(holders, objection.DropKeysOf):
+			holders = append(holders, objection.DropKeysOf)
+		}
+	}
+	if len(holders) == 0 {
+		return "Correct this, or accept it with force"
+	}
+	advice := "Correct this, or give these keys up with ?drop_keys_of=" + strings.Join(holders, ",")
+	if force {
+		advice += ", and accept the rest with force"
+	}
+	return advice
+}
+
+// Standing returns the objections that hold against what the user has accepted.
+func Standing(objections []Objection, spec journal.Spec) Refusal {
+	return slices.DeleteFunc(slices.Clone(objections), func(o Objection) bool { return !o.Stands(spec) })
+}
+
+// Check returns all objections to some steps.
+func Check(view *View, intent Intent, steps ...Step) []Objection {
+	c := &check{View: view, intent: intent}
+	for _, step := range steps {
+		for _, change := range changesOf(step.Commands) {
+			c.change(step.Node, change)
+		}
+	}
+	return c.objections
+}
+
+type check struct {
+	*View
+	intent     Intent
+	objections []Objection
+}
+
+func (c *check) change(name string, change change) {
+	c.sameCluster(change)
+	node := c.receiver(name)
+	if node == nil {
+		return
+	}
+	switch change.effect {
+	case erases:
+		c.erase(node)
+	case promotes:
+		c.failover(node, change.other)
+	case forgets:
+		c.forget(change.other)
+	case assigns:
+		c.assign(node, change.slots)
+	case claims:
+		c.claim(node, change)
+	case sends:
+		c.send(c.memberAt(change.other), change)
+	case receives:
+		c.send(node, change)
+	}
+}
+
+func (c *check) add(objection Objection) {
+	if !slices.Contains(c.objections, objection) {
+		c.objections = append(c.objections, objection)
+	}
+}
+
+// risk adds an objection that force overrules.
+func (c *check) risk(kind, format string, args ...any) {
+	c.add(Objection{Risk: journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...)}})
+}
+
+// refuse adds an objection that nothing overrules.
+func (c *check) refuse(kind, format string, args ...any) {
+	c.add(Objection{Risk: journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...)}, IsFirm: true})
+}
+
+// lose adds an objection that only the name of the node with the keys overrules.
+func (c *check) lose(kind string, holder *topology.Member, format string, args ...any) {
+	c.add(Objection{Risk: journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...), DropKeysOf: holder.ID}})
+}

@@ -1,0 +1,86 @@
+package work
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
+	"github.com/clusterspec/clusterspec/reference/control/topology"
+)
+
+// follow makes a member the replica of a primary.
+func (w *worker) follow() (done bool, err error) {
+	seen, err := w.look()
+	if err != nil || w.halted() {
+		return false, err
+	}
+	node := seen.Node(w.op.Node)
+	if node == nil {
+		return false, fmt.Errorf("the cluster no longer has a node %s", w.op.Node)
+	}
+	if linked, err := w.replicate(seen, node, w.op.ReplicaOf); !linked {
+		return false, err
+	}
+	for _, view := range seen.Views {
+		if listed := view.Node(node.ID); listed != nil && listed.Primary != node.Primary {
+			return false, fmt.Errorf("%s does not know the new primary of %s yet", seen.Name(view.Self), node.Address)
+		}
+	}
+	return true, nil
+}
+
+// replicate makes a node a replica and waits until its link is up.
+func (w *worker) replicate(seen *topology.Cluster, node *topology.Member, of string) (done bool, err error) {
+	primary := seen.Node(of)
+	if primary == nil {
+		return false, fmt.Errorf("the cluster no longer has a node %s", of)
+	}
+	if primary.Primary != "" {
+		of = primary.Primary // the given primary has failed over: use its successor
+	}
+	if node.Primary != of && !rule.IsLoading(node) {
+		if _, err := w.sendCommands(node, []string{"CLUSTER", "REPLICATE", of}); err != nil {
+			return false, err
+		}
+		return false, fmt.Errorf("%s is not a replica yet", node.Address)
+	}
+	if !node.Stats.LinkUp || node.Primary != of {
+		return false, w.synchronizing(seen, node)
+	}
+	return true, nil
+}
+
+// synchronizing returns why a replica is not linked. A synchronization may take any time, but not begin again and again.
+func (w *worker) synchronizing(seen *topology.Cluster, replica *topology.Member) error {
+	const mostTries = 5
+	stalled := fmt.Errorf("%s is not synchronized with its primary: see its log", replica.Address)
+	isBusy := rule.IsLoading(replica)
+	if !isBusy {
+		replies, err := w.sendCommands(replica, []string{"INFO", "replication"})
+		if err != nil {
+			return err
+		}
+		isBusy = rule.ParseCopy(replies[0].Text).IsSyncing
+	}
+	if primary := seen.Node(replica.Primary); primary != nil && primary.Answers {
+		replies, err := w.sendCommands(primary, []string{"INFO", "replication"}, []string{"INFO", "stats"})
+		if err != nil {
+			return err
+		}
+		var syncs int64
+		_, count, _ := strings.Cut(replies[1].Text, "sync_full:")
+		_, _ = fmt.Sscan(count, &syncs) // 0 if it is no number
+		if _, known := w.fullSyncs[replica.ID]; !known {
+			w.fullSyncs[replica.ID] = syncs
+		}
+		if syncs > w.fullSyncs[replica.ID]+mostTries {
+			return fmt.Errorf("%s begins its synchronization again and again: see the log of %s", replica.Address,
+				primary.Address)
+		}
+		isBusy = isBusy || strings.Contains(replies[0].Text, "state=wait_bgsave")
+	}
+	if !isBusy {
+		return stalled
+	}
+	return waiting(replica.Address + " is synchronizing with its primary")
+}
