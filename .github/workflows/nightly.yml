@@ -7,15 +7,18 @@ permissions:
   contents: read
 jobs:
   all:
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the number of commits selects the samples
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true # the newest patch, where go.mod names the oldest
+      - name: Allow user namespaces, for full disks and networks of our own
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run all
       - run: make pages
         if: always()
@@ -24,3 +27,18 @@ jobs:
         with:
           name: report
           path: reports/out
+  fuzz:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: make fuzz
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: failing-inputs
+          path: "**/testdata/fuzz"

@@ -6,7 +6,7 @@ permissions:
   contents: write
 jobs:
   archives:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
@@ -14,7 +14,8 @@ jobs:
           fetch-depth: 0 # the program takes its version from the tag
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26"
+          check-latest: true # the newest patch, where go.mod names the oldest
       - run: make dist
       - name: Attach the archives to the release
         env:

@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -22,6 +23,8 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // The browser is shared by the tests of a process, and started by the first that needs it.
@@ -42,17 +45,11 @@ func Main(m *testing.M) {
 // Browser opens pages for one test.
 type Browser struct{ t *testing.T }
 
-// Find starts the browser. If there is none, it skips the test, or fails it if the variable CI is set.
+// Find starts the browser. If there is none, it skips the test.
 func Find(t *testing.T) Browser {
 	t.Helper()
-	path := installed()
-	if path == "" && os.Getenv("CI") != "" {
-		t.Fatal("no Chromium on PATH, and CI is set: install the package chromium, so that the report is looked at " +
-			"before it is shipped")
-	}
-	if path == "" {
-		t.Skip("no Chromium on PATH: the report's page is not looked at (install the package chromium to do so)")
-	}
+	path, err := installed()
+	needs.Browser.Tried(t, err)
 	start.Do(func() {
 		options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox,
 			chromedp.DisableGPU,
@@ -67,13 +64,26 @@ func Find(t *testing.T) Browser {
 	return Browser{t}
 }
 
-func installed() string {
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
+// installed finds a browser that can read the pages. A snap cannot, since it has a temporary folder of its own, and
+// Ubuntu's chromium-browser only starts one.
+func installed() (string, error) {
+	for _, name := range []string{"google-chrome", "google-chrome-stable", "chromium", "chromium-browser",
+		"/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+		"/Applications/Chromium.app/Contents/MacOS/Chromium"} {
+		if path, err := exec.LookPath(name); err == nil && !isSnap(path) {
+			return path, nil
 		}
 	}
-	return ""
+	return "", errors.New("there is no Chromium or Chrome, or only as a snap")
+}
+
+func isSnap(path string) bool {
+	const longestScript = 64 << 10
+	if file, err := os.Stat(path); err == nil && file.Size() < longestScript {
+		script, _ := os.ReadFile(path)
+		return bytes.Contains(script, []byte("/snap/bin/"))
+	}
+	return strings.HasPrefix(path, "/snap/")
 }
 
 // Save writes a page to a temporary file and returns its address.
