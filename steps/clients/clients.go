@@ -38,14 +38,15 @@ type Library struct {
 	Name string
 	// Missing says what this machine lacks to use the library, or returns "". It checks once.
 	Missing func() string
-	// Open makes a client that is configured with one node.
+	// Open makes a client that is configured with one node. If the library cannot start, whatever the node does, the
+	// error is a *target.Unavailable.
 	Open func(ctx context.Context, host, port string, reads Reads) (Client, error)
 }
 
 var libraries = []Library{
 	{Name: "go-redis", Missing: func() string { return "" }, Open: openGoRedis},
 	program{"redis-py", "python3", "-c", "redis-py.py", "python3-redis"}.library(),
-	program{"redis-rb", "ruby", "-e", "redis-rb.rb", "ruby-redis"}.library(),
+	program{"redis-rb", "ruby", "-e", "redis-rb.rb", "ruby-redis-clustering (before Debian 13: ruby-redis)"}.library(),
 	program{"phpredis", "php", "-r", "phpredis.php", "php-cli php-redis"}.library(),
 	program{"node-redis", "node", "-e", "node-redis.js", "nodejs node-redis"}.library(),
 }

@@ -3,18 +3,24 @@ package clients
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"github.com/clusterspec/clusterspec/compose/secure"
 	"io"
+	"net"
 	"os"
 	"os/exec"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/clusterspec/clusterspec/compose/secure"
+	"github.com/clusterspec/clusterspec/compose/target"
 )
 
 //go:embed programs
@@ -22,9 +28,9 @@ var programs embed.FS
 
 // program is a library for another language. It runs as
 //
-//	INTERPRETER -c SCRIPT [HOST PORT READS]
+//	INTERPRETER -c SCRIPT HOST PORT READS
 //
-// and prints the name and version of the library as a line of JSON. With a node, it then reads requests from standard
+// and prints the name and version of the library as a line of JSON. It then reads requests from standard
 // input, one per line: ["set","key","value"]. It answers each with a line: ["ok",values...] or ["error","text"]; null
 // is a missing key. It ends when its input does.
 type program struct {
@@ -40,44 +46,108 @@ const probeLimit = 30 * time.Second
 
 func (p program) library() Library {
 	find := sync.OnceValues(p.find)
+	missing := func(err error) string {
+		return fmt.Sprintf("the client library %s: %v; on Debian: apt-get install %s", p.name, err, p.packages)
+	}
 	return Library{
 		Name: p.name,
 		Missing: func() string {
-			_, err := find()
-			if err != nil {
-				return fmt.Sprintf("the client library %s: %v; on Debian: apt-get install %s", p.name, err, p.packages)
+			if _, err := find(); err != nil {
+				return missing(err)
 			}
 			return ""
 		},
 		Open: func(ctx context.Context, host, port string, reads Reads) (Client, error) {
 			interpreter, err := find()
 			if err != nil {
-				return nil, err
+				return nil, &target.Unavailable{Reason: missing(err)}
 			}
-			c, err := p.start(ctx, interpreter, host, port, string(reads))
+			c, err := p.open(ctx, interpreter, host, port, reads)
 			if err != nil {
-				return nil, err
+				return nil, &target.Unavailable{Reason: fmt.Sprintf("the client library %s cannot start: %v", p.name, err)}
 			}
 			return c, nil
 		},
 	}
 }
 
-// find returns an interpreter that can load the library: the system's, which uses Debian packages, or else the first on
-// PATH.
+// open starts the program for a node. None of its errors is the node's: what the node does shows in the first request.
+func (p program) open(ctx context.Context, interpreter, host, port string, reads Reads) (*running, error) {
+	if reads != FromPrimaries || len(secure.In(ctx).Environment()) > 0 { // find has tried it without these settings
+		if err := p.try(ctx, interpreter, reads); err != nil {
+			return nil, err
+		}
+	}
+	return p.start(ctx, interpreter, host, port, string(reads))
+}
+
+// find returns an interpreter in which the library works: the system's, which uses Debian packages, or else the first
+// on PATH.
 func (p program) find() (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), probeLimit)
-	defer cancel()
-	var errs []error
+	var reasons []string
+	var last error
 	for _, interpreter := range []string{"/usr/bin/" + p.interpreter, p.interpreter} {
-		c, err := p.start(ctx, interpreter)
+		ctx, cancel := context.WithTimeout(context.Background(), probeLimit)
+		err := p.try(ctx, interpreter, FromPrimaries)
+		cancel()
 		if err == nil {
-			c.Close()
 			return interpreter, nil
 		}
-		errs = append(errs, fmt.Errorf("%s: %w", interpreter, err))
+		if last == nil || err.Error() != last.Error() { // both are often the same program
+			reasons = append(reasons, fmt.Sprintf("%s: %v", interpreter, err))
+		}
+		last = err
 	}
-	return "", errors.Join(errs...)
+	return "", errors.New(strings.Join(reasons, "; "))
+}
+
+// try checks that the program gets as far as sending something to a node. The node is a port that never answers, so no
+// server can be the cause of an error. The type of an exception would not tell: a library may raise any for a bad reply.
+func (p program) try(ctx context.Context, interpreter string, reads Reads) error {
+	node, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+	host, port, _ := net.SplitHostPort(node.Addr().String())
+	c, err := p.start(ctx, interpreter, host, port, string(reads))
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	heard := make(chan bool, 1)
+	go func() {
+		spoke := hears(node)
+		if spoke {
+			cancel()
+		}
+		heard <- spoke
+	}()
+	_, err = c.Do(ctx, "get", "key")
+	c.cmd.Process.Kill() // closes its connections
+	// Ends the wait if the program has not connected. Closing the listener could drop a connection that it has made.
+	if last, err := net.Dial("tcp", node.Addr().String()); err == nil {
+		last.Close()
+	} else {
+		node.Close()
+	}
+	if <-heard {
+		return nil
+	}
+	return cmp.Or(err, errors.New("it has answered a request without asking the node"))
+}
+
+// hears reports whether the first client of a listener sends anything.
+func hears(node net.Listener) bool {
+	conn, err := node.Accept()
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	n, _ := conn.Read(make([]byte, 1))
+	return n > 0
 }
 
 func (p program) start(ctx context.Context, interpreter string, args ...string) (*running, error) {
@@ -135,6 +205,9 @@ func (c *running) read(answers io.Reader) {
 	defer close(c.ended)
 	defer c.cmd.Wait() // sets cmd.ProcessState
 	for lines := bufio.NewScanner(answers); lines.Scan(); {
+		if len(bytes.TrimSpace(lines.Bytes())) == 0 { // PHP prints an empty line before an error
+			continue
+		}
 		var words []string
 		if err := json.Unmarshal(lines.Bytes(), &words); err != nil || len(words) == 0 {
 			words = []string{"error", "the program printed " + lines.Text()}
@@ -152,9 +225,7 @@ func (c *running) Do(ctx context.Context, verb string, words ...string) ([]strin
 	if err != nil {
 		return nil, err
 	}
-	if _, err := c.requests.Write(append(request, '\n')); err != nil {
-		return nil, c.exitError()
-	}
+	_, _ = c.requests.Write(append(request, '\n')) // if the program has ended, answer says why
 	answer, err := c.answer(ctx)
 	if err != nil {
 		return nil, err
@@ -178,11 +249,26 @@ func (c *running) answer(ctx context.Context) ([]string, error) {
 	}
 }
 
-// exitError returns how the program ended, with the last line of its standard error.
+// exitError returns how the program ended, with the message on its standard error.
 func (c *running) exitError() error {
 	<-c.ended
-	stderr := strings.Split(strings.TrimSpace(c.stderr.String()), "\n")
-	return fmt.Errorf("%w: %s: %s", errEnded, c.cmd.ProcessState, stderr[len(stderr)-1])
+	return fmt.Errorf("%w: %s: %s", errEnded, c.cmd.ProcessState, withoutBacktrace(c.stderr.String()))
+}
+
+// backtrace matches the lines around the message of an exception, in Python, Ruby, PHP and Node.js.
+var backtrace = regexp.MustCompile(`^(\s|#\d+ |Traceback |During handling |The above exception |Stack trace:|` +
+	`PHP Stack trace:|Node\.js v|Require stack:|}?$)`)
+
+// withoutBacktrace returns the messages in the output of an interpreter as one line. They may be before, after or
+// within a backtrace. Of a long text, both ends are kept.
+func withoutBacktrace(output string) string {
+	lines := slices.DeleteFunc(strings.Split(strings.TrimSpace(output), "\n"), backtrace.MatchString)
+	text := strings.Join(lines, " ")
+	const endBytes = 300
+	if len(text) > 2*endBytes {
+		text = text[:endBytes] + " … " + text[len(text)-endBytes:]
+	}
+	return strings.ToValidUTF8(text, "")
 }
 
 // Close kills the program.

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 	"github.com/clusterspec/clusterspec/steps/clients"
@@ -22,6 +23,7 @@ import (
 // TestRueidis runs the scenarios of client libraries with rueidis. The program itself does not include it, because its
 // command builder would make the binary a third larger.
 func TestRueidis(t *testing.T) {
+	needs.Program(t, "redis-server")
 	clients.Add(clients.Library{Name: "rueidis", Missing: func() string { return "" }, Open: openRueidis})
 	text, err := fs.ReadFile(features.FS, "clients/libraries.feature")
 	if err != nil {

@@ -69,4 +69,4 @@ async function serve(...seed) {
 }
 
 console.log(JSON.stringify(['node-redis', version]));
-if (process.argv.length > 1) serve(...process.argv.slice(1));
+serve(...process.argv.slice(1));

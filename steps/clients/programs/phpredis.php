@@ -92,10 +92,8 @@ function serve(string ...$seed): void
 }
 
 answer(['phpredis', phpversion('redis')]);
-if ($argc > 1) {
-    [, $host, $port, $reads] = $argv;
-    if ($reads != 'primaries') {
-        exit("phpredis waits for ever when it is told to read from replicas\n"); // sometimes, with 5.3.7
-    }
-    serve($host, $port);
+[, $host, $port, $reads] = $argv;
+if ($reads != 'primaries') {
+    exit("phpredis waits for ever when it is told to read from replicas\n"); // sometimes, with 5.3.7
 }
+serve($host, $port);

@@ -67,5 +67,4 @@ def serve(*seed):
 
 
 print(json.dumps(["redis-py", redis.__version__]), flush=True)
-if len(sys.argv) > 1:
-    serve(*sys.argv[1:])
+serve(*sys.argv[1:])

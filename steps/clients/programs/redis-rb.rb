@@ -1,7 +1,10 @@
-# Implements the verbs of package clients (clients.go) with the cluster client of redis-rb.
+# Implements the verbs of package clients (clients.go) with the cluster client of redis-rb. Since version 5, that is
+# in the gem redis-clustering.
 require 'json'
 require 'openssl'
 require 'redis'
+CLUSTERING = Redis::VERSION.to_i >= 5
+require 'redis-clustering' if CLUSTERING
 
 VERBS = {
   'set' => ->(client, key, value) { client.set(key, value) && [] },
@@ -45,7 +48,9 @@ end
 
 def connect(host, port, reads)
   scheme = ENV['CLUSTERSPEC_CACERT'] ? 'rediss' : 'redis'
-  Redis.new(cluster: ["#{scheme}://#{host}:#{port}"], replica: reads == 'replicas', **secrets)
+  seeds = ["#{scheme}://#{host}:#{port}"]
+  options = { replica: reads == 'replicas', **secrets }
+  CLUSTERING ? Redis::Cluster.new(nodes: seeds, **options) : Redis.new(cluster: seeds, **options)
 end
 
 # 4.8.0 reloads the slots when a node refuses connections. But the port proxy of a container engine accepts connections to a
@@ -67,4 +72,4 @@ end
 
 $stdout.sync = true
 puts JSON.generate(['redis-rb', Redis::VERSION])
-serve(*ARGV) unless ARGV.empty?
+serve(*ARGV)

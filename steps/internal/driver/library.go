@@ -35,7 +35,7 @@ type program struct{ interpreter, flag, file, packages string }
 var shipped = map[string]program{
 	"redis-py":   {"python3", "-c", "redis_py.py", "python3-redis"},
 	"node-redis": {"node", "-e", "node-redis.js", "nodejs node-redis"},
-	"redis-rb":   {"ruby", "-e", "redis_rb.rb", "ruby-redis"},
+	"redis-rb":   {"ruby", "-e", "redis_rb.rb", "ruby-redis-clustering (before Debian 13: ruby-redis)"},
 	"phpredis":   {"php", "-r", "phpredis.php", "php-cli php-redis"},
 }
 

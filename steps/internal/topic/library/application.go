@@ -2,12 +2,16 @@ package library
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/clients"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
@@ -62,10 +66,11 @@ type libraries struct {
 
 // application is a client of a library.
 type application struct {
-	t      *topic
-	seed   *cluster.Member // the only node it was configured with
-	client clients.Client
-	open   func() (clients.Client, error) // opens a client with the same settings
+	t       *topic
+	library string
+	seed    *cluster.Member // the only node it was configured with
+	client  clients.Client
+	open    func() (clients.Client, error) // opens a client with the same settings
 }
 
 func (l *libraries) close() {
@@ -107,7 +112,7 @@ func (t *topic) openLibrary(l clients.Library, seed string, reads clients.Reads)
 	if err != nil {
 		return err
 	}
-	a := &application{t: t, seed: m}
+	a := &application{t: t, library: l.Name, seed: m}
 	a.open = func() (clients.Client, error) {
 		// on a busy machine, interpreters start slowly
 		const openLimit = time.Minute
@@ -115,10 +120,10 @@ func (t *topic) openLibrary(l clients.Library, seed string, reads clients.Reads)
 		defer cancel()
 		return l.Open(ctx, m.Host(), m.Port(), reads)
 	}
-	if a.client, err = a.open(); err != nil && t.Ctx.Err() != nil {
-		return verdict.ErrInterrupted
-	}
-	if err != nil {
+	if a.client, err = a.open(); err != nil {
+		if own := a.notOfCluster(err); own != nil {
+			return own
+		}
 		return t.Check(seed, false, err.Error(), l.Name+" connected to the cluster")
 	}
 	t.libraries.all = append(t.libraries.all, a)
@@ -133,15 +138,27 @@ func (t *topic) application() (*application, error) {
 	return t.libraries.all[0], nil
 }
 
-// do calls the library. Its errors count as failures of the cluster.
+// notOfCluster returns what ends the scenario if the cluster is not the cause of a library's error, and otherwise nil.
+func (a *application) notOfCluster(err error) error {
+	if a.t.Ctx.Err() != nil {
+		return verdict.ErrInterrupted
+	}
+	if cannot, is := errors.AsType[*target.Unavailable](err); is {
+		return &verdict.LackError{Lack: reports.Lack{Of: reports.LackMachine, Name: catalogue.LibraryNeed + a.library},
+			Err: &verdict.Unsupported{Reason: cannot.Reason}}
+	}
+	return nil
+}
+
+// do calls the library. Once it has started, its errors count as failures of the cluster.
 func (a *application) do(verb string, words ...string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(a.t.Ctx, cluster.ClientLimit)
 	defer cancel()
 	values, err := a.client.Do(ctx, verb, words...)
-	if err != nil && a.t.Ctx.Err() != nil {
-		return nil, verdict.ErrInterrupted
-	}
 	if err != nil {
+		if own := a.notOfCluster(err); own != nil {
+			return nil, own
+		}
 		about := verb
 		if len(words) > 0 {
 			about += " " + words[0]
@@ -257,8 +274,11 @@ func (t *topic) applicationReceives() error {
 	if err != nil {
 		return err
 	}
-	subscriber := &application{t: t, seed: publisher.seed}
+	subscriber := &application{t: t, library: publisher.library, seed: publisher.seed}
 	if subscriber.client, err = publisher.open(); err != nil {
+		if own := subscriber.notOfCluster(err); own != nil {
+			return own
+		}
 		return t.Check(publisher.seed.Name, false, err.Error(), "a second client connected to the cluster")
 	}
 	defer subscriber.client.Close()
