@@ -78,12 +78,11 @@ func TestRewrittenFileIsRead(t *testing.T) {
 	}
 }
 
-// TestStockFile parses the redis.conf that comes with redis-server.
+// TestStockFile parses a file like the redis.conf of a distribution, which spells out many defaults.
 func TestStockFile(t *testing.T) {
-	const path = "/etc/redis/redis.conf"
-	c, err := Parse([]string{path, "--port", "7000"}, os.ReadFile)
+	c, err := Parse([]string{"testdata/packaged.conf", "--port", "7000"}, os.ReadFile)
 	if err != nil {
-		t.Fatalf("this test reads the file of the package redis-server: %v", err)
+		t.Fatal(err)
 	}
 	for name, want := range map[string]string{
 		"port": "7000", "bind": "127.0.0.1 -::1", "daemonize": "yes", "dir": "/var/lib/redis",
