@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/script/lua"
 )
@@ -165,6 +166,9 @@ func (in *Interpreter) log(c lua.Call) int {
 		return refuse(c, "First argument must be a number (log level).")
 	}
 	if level < 0 || level > 3 {
+		if in.differs(release.LogLevelInError) {
+			return refuse(c, "Invalid log level.")
+		}
 		return refuse(c, "Invalid debug level.")
 	}
 	var words []string
@@ -175,6 +179,12 @@ func (in *Interpreter) log(c lua.Call) int {
 	}
 	in.run.host.Log(int(level), strings.Join(words, " "))
 	return 0
+}
+
+// differs reports whether the host emulates a release with a feature. Only the engine does.
+func (in *Interpreter) differs(f release.Feature) bool {
+	host, emulates := in.run.host.(interface{ Differs(release.Feature) bool })
+	return emulates && host.Differs(f)
 }
 
 // number returns the only argument as an integer.
@@ -197,6 +207,9 @@ func (in *Interpreter) setResp(c lua.Call) int {
 
 func (in *Interpreter) setRepl(c lua.Call) int {
 	if c.Len() != 1 {
+		if in.differs(release.SetReplNamesOneArgument) {
+			return refuse(c, "redis.set_repl() requires one argument.")
+		}
 		return refuse(c, "redis.set_repl() requires two arguments.")
 	}
 	to := number(c)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
@@ -291,7 +292,9 @@ func (c *Call) noteReads() {
 		if c.Defects.Has(defect.ScriptsUncached) {
 			return
 		}
-		c = c.script
+		if !c.Differs(release.ScriptsTrackReads) {
+			c = c.script
+		}
 	}
 	t := c.Session.tracking
 	if c.caches.flushed && c.Defects.Has(defect.FlushEndsTracking) {

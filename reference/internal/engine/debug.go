@@ -117,7 +117,7 @@ func debugHelp(c *Call) {
 		c.Reply.Simple("    " + form.summary)
 	}
 	c.Reply.Simple("HELP")
-	c.Reply.Simple("    Prints this help.")
+	c.Reply.Simple(c.helpOfHelp())
 }
 
 func debugChangeReplID(c *Call) {

@@ -103,7 +103,7 @@ var tableChanges = []tableChange{
 	{release.Redis72 | release.Valkey72, withTips("request_policy:all_nodes", "response_policy:agg_sum"),
 		[]string{"latency|reset"}},
 	{release.Redis72 | release.Valkey72,
-		withTips("nondeterministic_output", "request_policy:all_shards", "response_policy:special"),
+		withTips("request_policy:all_shards", "response_policy:special", "nondeterministic_output"),
 		[]string{"randomkey"}},
 	{release.Redis72 | release.Valkey72,
 		withTips("nondeterministic_output", "request_policy:special", "response_policy:special"),

@@ -18,7 +18,7 @@ var hotkeysCommands = []Command{
 	},
 	{
 		Name: "hotkeys|get", Arity: 2, Flags: Admin | NoScript, Group: "server", Since: "8.6.0",
-		Tips:       []string{"request_policy:special", "nondeterministic_output", "response_policy:special"},
+		Tips:       []string{"nondeterministic_output", "request_policy:special", "response_policy:special"},
 		Complexity: "O(N) in the number of keys used",
 		Summary:    "Returns the keys with the highest costs since START, and the costs of all commands",
 		Run:        hotkeysGet,

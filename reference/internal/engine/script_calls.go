@@ -257,6 +257,9 @@ func (r *scriptRun) Takes(args [][]byte) bool {
 	return cmd.takes(len(args)) || !r.c.Differs(release.ACLCheckCmdArity)
 }
 
+// Differs tells the interpreter which release to word its errors like.
+func (r *scriptRun) Differs(f release.Feature) bool { return r.c.Differs(f) }
+
 // Log writes a line of the script to the log.
 func (r *scriptRun) Log(level int, line string) {
 	const warning = 3

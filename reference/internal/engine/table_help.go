@@ -1,6 +1,10 @@
 package engine
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/clusterspec/clusterspec/reference/internal/release"
+)
 
 // Help replies to HELP with the subcommands of a container, their arguments and descriptions.
 func Help(c *Call) {
@@ -16,9 +20,17 @@ func Help(c *Call) {
 		}
 		lines = append(lines, head, "    "+sub.Summary+".")
 	}
-	lines = append(lines, "HELP", "    Prints this help.")
+	lines = append(lines, "HELP", c.helpOfHelp())
 	c.Reply.Array(len(lines))
 	for _, line := range lines {
 		c.Reply.Simple(line)
 	}
+}
+
+// helpOfHelp returns the last line of a reply to HELP.
+func (c *Call) helpOfHelp() string {
+	if c.Differs(release.HelpSaysPrint) {
+		return "    Print this help."
+	}
+	return "    Prints this help."
 }

@@ -2,7 +2,7 @@ package release
 
 // The features that commands ask for. docs/versions.md describes those that scenarios see.
 const (
-	ACLCheckCmdArity         = Redis88            // redis.acl_check_cmd checks the number of arguments
+	ACLCheckCmdArity         = Redis80            // redis.acl_check_cmd checks the number of arguments
 	ACLDatabases             = Valkey91           // rules that limit a user to some databases
 	ACLFileComments          = Redis88            // lines that begin with #
 	ACLLoadKeepsSessions     = Redis74 | Valkey80 // if their user still exists
@@ -36,12 +36,14 @@ const (
 	GeoNamesMember           = Valkey90           // that does not exist
 	GetExChecksFirst         = Valkey91           // its expiry, before it looks for the key
 	HelloNamesVersion        = Redis72 | Valkey72 // in the error about authentication
+	HelpSaysPrint            = Redis72 | Valkey72 // not "Prints", in its last line
 	HExpireOptionsAnywhere   = Redis86 | Valkey90 // before or after FIELDS
 	HScanNoValues            = Redis74 | Valkey80 // the option NOVALUES
 	HSetExKeyConditions      = Valkey90           // NX and XX of HSETEX
 	InfoKeySizes             = Redis80            // the section keysizes of INFO
 	LagAfterDeletions        = Redis80            // in groups of streams
 	LastFieldEvent           = Valkey90           // hexpired also if a request finds the last field expired
+	LogLevelInError          = Redis74 | Valkey80 // of redis.log, instead of "debug level"
 	LRemRefusesMinInt        = Redis74 | Valkey80 // the smallest integer as count
 	LTrimWithoutEffect       = Valkey80           // does not disturb WATCH
 	MeetPortError            = Valkey81           // an error of its own for an invalid port
@@ -51,11 +53,13 @@ const (
 	PublishInExec            = Redis74 | Valkey80 // replicas serve transactions with PUBLISH
 	QueuesReadsWhenFull      = Redis74 | Valkey80 // MULTI queues reading commands although maxmemory is reached
 	ScanChecksType           = Valkey80           // an unknown TYPE is an error
+	ScriptsTrackReads        = Redis72 | Valkey72 // CLIENT TRACKING notes the keys that they read, not declare
 	SelectInMulti            = Redis72 | Valkey72 // in the replication stream
 	ServerInScripts          = Valkey80           // the object server, beside redis
 	ServerMode               = Valkey80           // instead of redis_mode in INFO
 	SetConditions            = Redis84            // SET IFNE, IFDEQ and IFDNE
 	SetIfEqual               = Redis84 | Valkey81 // SET IFEQ
+	SetReplNamesOneArgument  = Redis72 | Valkey72 // in the error of redis.set_repl
 	SetSlotRefusesItself     = Valkey91           // as the other node of a migration
 	ShardIDs                 = Valkey91           // in CLUSTER SHARDS, and the availability zones of nodes
 	ShortestCoordinates      = Redis80            // the same for the GEO commands

@@ -7,6 +7,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/datatype"
 	"github.com/clusterspec/clusterspec/reference/internal/engine"
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 )
 
@@ -137,7 +138,7 @@ func blmove(c *engine.Call) {
 		if c.WasBlocked() && c.Defects.Has(defect.WaitedMoveReversed) {
 			return [][]byte{wordRPopLPush, c.Args[1], c.Args[2]}
 		}
-		if c.WasBlocked() { // Redis does not remember the case of these arguments
+		if c.WasBlocked() && !c.Differs(release.BlockedRequestsRestart) { // Redis 7.0 forgets the case of arguments
 			return [][]byte{wordLMove, c.Args[1], c.Args[2], from.word(), to.word()}
 		}
 		return [][]byte{wordLMove, c.Args[1], c.Args[2], c.Args[3], c.Args[4]}
