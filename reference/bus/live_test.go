@@ -2,6 +2,7 @@ package bus
 
 import (
 	"bytes"
+	"encoding/binary"
 	"flag"
 	"fmt"
 	"os"
@@ -172,8 +173,8 @@ func (s *script) forget() {
 func (s *script) compare() {
 	seen := make(map[Type]bool)
 	for _, r := range s.p.received() {
-		if got := r.frame.Append(nil); !bytes.Equal(got, r.wire) {
-			s.t.Errorf("a real frame, %v, comes back different:\n%x\nwant\n%x", r.frame, got, r.wire)
+		if got, want := r.frame.Append(nil), r.withoutSecret(); !bytes.Equal(got, want) {
+			s.t.Errorf("a real frame, %v, comes back different:\n%x\nwant\n%x", r.frame, got, want)
 		}
 		if *record != "" && (!seen[r.frame.Type] || len(r.frame.Gossip) > 0) {
 			s.record(r)
@@ -185,6 +186,19 @@ func (s *script) compare() {
 			s.t.Errorf("no real %v was seen", kind)
 		}
 	}
+}
+
+// withoutSecret returns the bytes of the frame without the internal secret of Redis 8, which is read but never written.
+// It is the last extension.
+func (r received) withoutSecret() []byte {
+	secret := r.frame.Ext.Secret
+	if secret.IsZero() || !bytes.HasSuffix(r.wire, secret[:]) {
+		return r.wire
+	}
+	wire := bytes.Clone(r.wire[:len(r.wire)-extHeadBytes-len(secret)])
+	binary.BigEndian.PutUint32(wire[offLength:], uint32(len(wire)))
+	binary.BigEndian.PutUint16(wire[offExtCount:], binary.BigEndian.Uint16(wire[offExtCount:])-1)
+	return wire
 }
 
 func (s *script) record(r received) {

@@ -3,6 +3,7 @@ package config
 import (
 	"bufio"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
@@ -94,6 +96,7 @@ func TestSetIsAllOrNothing(t *testing.T) {
 // TestTableAgreesWithRedis compares names, defaults and errors of CONFIG SET with redis-server.
 func TestTableAgreesWithRedis(t *testing.T) {
 	ask := startRedis(t)
+	server := release.OfInfo(ask("INFO", "server")[0])
 	own := map[string]bool{
 		"cluster-direct-clients": true, "cluster-election-delay": true, "cluster-seeds": true,
 		"cluster-startup-delay": true, "compatibility": true, "defect": true,
@@ -109,7 +112,7 @@ func TestTableAgreesWithRedis(t *testing.T) {
 	started := map[string]bool{"port": true, "dir": true, "logfile": true, "save": true,
 		"repl-diskless-sync-delay": true}
 	for _, p := range Params() {
-		if own[p.Name] || p.Hidden {
+		if own[p.Name] || p.Hidden || p.Name == "io-threads-do-reads" && server.Has(release.Redis80) { // removed
 			continue
 		}
 		got := ask("CONFIG", "GET", p.Name)
@@ -134,6 +137,9 @@ func TestTableAgreesWithRedis(t *testing.T) {
 			continue
 		}
 		want := ask("CONFIG", "SET", pair[0], pair[1])[0]
+		if pair[0] == "loglevel" && server.Has(release.Redis72) {
+			want = strings.TrimSuffix(want, ", nothing") // accepted here too, but errors name the values of 7.0
+		}
 		got := "OK"
 		if err := c.Set([][2]string{pair}, false); err != nil {
 			got = "ERR " + err.Error()
@@ -178,10 +184,17 @@ func startRedisOn(t *testing.T, dir, file string) func(args ...string) []string 
 			fmt.Fprintf(conn, "$%d\r\n%s\r\n", len(a), a)
 		}
 		head := line()
+		n, _ := strconv.Atoi(head[1:])
+		if head[0] == '$' {
+			text := make([]byte, n+len("\r\n"))
+			if _, err := io.ReadFull(r, text); err != nil {
+				t.Fatalf("reading from redis-server: %v", err)
+			}
+			return []string{string(text[:n])}
+		}
 		if head[0] != '*' {
 			return []string{head[1:]}
 		}
-		n, _ := strconv.Atoi(head[1:])
 		texts := make([]string, n)
 		for i := range texts {
 			line()

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/ports"
@@ -283,6 +284,7 @@ type server struct {
 	t    *testing.T
 	conn net.Conn
 	in   *bufio.Reader
+	release.Server
 }
 
 // startRedis starts redis-server in dir.
@@ -293,7 +295,7 @@ func startRedis(t *testing.T, dir string, options ...string) *server {
 		t.Fatal(err)
 	}
 	conn := running.Dial()
-	return &server{t: t, conn: conn, in: bufio.NewReader(conn)}
+	return &server{t: t, conn: conn, in: bufio.NewReader(conn), Server: release.OfInfo(running.Must("INFO server"))}
 }
 
 // do sends a command and returns its reply as text; arrays are not supported.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 )
 
@@ -79,7 +80,8 @@ func (s *server) build(commands string) {
 	}
 }
 
-// TestStreamsAgainstRedis reads the payloads of redis-server's streams and writes the same bytes.
+// TestStreamsAgainstRedis reads the payloads of redis-server's streams and writes the same bytes. Since 7.2 it uses
+// newer types than necessary, so there the stream must come back the same from the server.
 func TestStreamsAgainstRedis(t *testing.T) {
 	redis := startRedis(t, t.TempDir(), "--rdbcompression", "no", "--sanitize-dump-payload", "yes",
 		"--enable-debug-command", "yes")
@@ -99,11 +101,21 @@ func TestStreamsAgainstRedis(t *testing.T) {
 			t.Errorf("%s: their payload: %v", name, err)
 			continue
 		}
+		if name == "trimmed by id" && redis.mayCheckMore() &&
+			redis.do("RESTORE", "ours", "0", string(theirs), "REPLACE") != "OK" {
+			continue // Redis 8.8 refuses its own payload, which has a node without entries
+		}
 		ours := AppendDump(nil, v)
-		if !bytes.Equal(ours[:len(ours)-footerBytes], theirs[:len(theirs)-footerBytes]) {
+		sameDigest(t, redis, name, v)
+		if redis.Has(release.Redis72|release.Valkey72) && ours[0] != theirs[0] {
+			if back, err := ParseDump([]byte(redis.do("DUMP", "ours"))); err != nil {
+				t.Errorf("%s: their payload of our stream: %v", name, err)
+			} else if show(back) != show(v) {
+				t.Errorf("%s: %s comes back as %s", name, show(v), show(back))
+			}
+		} else if !bytes.Equal(ours[:len(ours)-footerBytes], theirs[:len(theirs)-footerBytes]) {
 			t.Errorf("%s: written as %x, theirs %x", name, ours, theirs)
 		}
-		sameDigest(t, redis, name, v)
 	}
 }
 

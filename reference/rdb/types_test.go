@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/listpack"
 )
@@ -93,7 +94,11 @@ func TestTypesAgainstRedis(t *testing.T) {
 			t.Errorf("%s: their payload: %v", name, err)
 			continue
 		}
-		if got, want := v.Object.Encoding(), redis.do("OBJECT", "ENCODING", "theirs"); got != want {
+		got, want := v.Object.Encoding(), redis.do("OBJECT", "ENCODING", "theirs")
+		// Payloads are read with the limits of Redis 7.0. The engine's tests compare the later ones.
+		later := redis.Has(release.CompactListsAndSets) && want == "listpack" &&
+			(command[0] == "RPUSH" || command[0] == "SADD")
+		if got != want && !later {
 			t.Errorf("%s: encoding %s, theirs %s", name, got, want)
 		}
 		sameDigest(t, redis, name, v)
@@ -116,13 +121,19 @@ func sameDigest(t *testing.T, redis *server, name string, v keyspace.Value) {
 	}
 }
 
+// mayCheckMore reports whether the server may refuse damaged payloads that Redis 7.0 accepts. Security patches have
+// added such checks to all later releases.
+func (s *server) mayCheckMore() bool { return s.Has(release.Redis72 | release.Valkey72) }
+
 // TestPackedFormsAgainstRedis restores payloads of older servers with redis-server, and reads them with this package.
 func TestPackedFormsAgainstRedis(t *testing.T) {
 	redis := startRedis(t, t.TempDir(), "--enable-debug-command", "yes")
 	for name, body := range packedSamples() {
 		redis.do("DEL", "theirs")
 		if reply := redis.do("RESTORE", "theirs", "0", string(sealed(body))); reply != "OK" {
-			t.Errorf("%s: RESTORE: %s", name, reply)
+			if name != "stream of 1 that says 5" || !redis.mayCheckMore() {
+				t.Errorf("%s: RESTORE: %s", name, reply)
+			}
 			continue
 		}
 		v, err := ParseDump(sealed(body))
@@ -362,7 +373,7 @@ func TestDamagedObjectsAgainstRedis(t *testing.T) {
 	}
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
-	accepted, refused := 0, 0
+	accepted, refused, refusedThere := 0, 0, 0
 	for range 5000 {
 		body := bytes.Clone(bodies[r.IntN(len(bodies))])
 		for range 1 + r.IntN(2) {
@@ -374,6 +385,8 @@ func TestDamagedObjectsAgainstRedis(t *testing.T) {
 		switch {
 		case err != nil && reply == "OK":
 			refused++ // we are stricter
+		case err == nil && reply != "OK" && redis.mayCheckMore():
+			refusedThere++
 		case err == nil && reply != "OK":
 			t.Fatalf("seed %#x: %x is %s, the server says %s", seed, body, show(v), reply)
 		case err == nil:
@@ -384,8 +397,9 @@ func TestDamagedObjectsAgainstRedis(t *testing.T) {
 			return
 		}
 	}
-	if accepted < 500 || refused > 500 {
-		t.Errorf("of 5000 damaged payloads %d were read, %d refused that the server reads", accepted, refused)
+	if accepted < 500 || refused > 500 || refusedThere > 500 {
+		t.Errorf("of 5000 damaged payloads %d were read by both, %d only by the server, %d only here", accepted,
+			refused, refusedThere)
 	}
 }
 

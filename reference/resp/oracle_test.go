@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
@@ -24,6 +25,7 @@ import (
 // replies byte by byte with those expected from the parser.
 func TestParserAgainstRedis(t *testing.T) {
 	const bulkBytes = 2 << 20
+	server := releaseOfRedis(t)
 	for _, c := range []struct {
 		name          string
 		authenticated bool
@@ -37,12 +39,15 @@ func TestParserAgainstRedis(t *testing.T) {
 			limits := DefaultLimits()
 			limits.BulkBytes, limits.Authenticated = bulkBytes, c.authenticated
 			inputs := connections(bulkBytes)
+			if server.Has(release.Redis82) {
+				inputs = slices.DeleteFunc(inputs, parsedOtherwiseLater)
+			}
 			var wait sync.WaitGroup
 			for worker := range 8 {
 				wait.Go(func() {
 					for i := worker; i < len(inputs); i += 8 {
 						got, err := exchange(socket, inputs[i])
-						if want := expected(limits, inputs[i]); err != nil || !bytes.Equal(got, want) {
+						if want := expected(server, limits, inputs[i]); err != nil || !bytes.Equal(got, want) {
 							t.Errorf("connection %d %.200q (%d bytes):\nredis-server says %.300q, error %v\nwant     "+
 								"         %.300q",
 								i, inputs[i], len(inputs[i]), got, err, want)
@@ -53,6 +58,14 @@ func TestParserAgainstRedis(t *testing.T) {
 			wait.Wait()
 		})
 	}
+}
+
+// parsedOtherwiseLater reports whether input may be malformed in a way that Redis 8.8 notices at another time than 8.0
+// and this parser: it has a NUL in the line of a length, or such a line does not end.
+func parsedOtherwiseLater(input []byte) bool {
+	const lineBytes = 64 << 10
+	endless := bytes.HasPrefix(input, []byte("*1\r\n")) && len(input) > lineBytes
+	return endless || bytes.Contains(input, []byte("*")) && bytes.Contains(input, []byte{0})
 }
 
 // connections returns inputs at the limits of the protocol, and random changes of valid ones. They contain no command
@@ -126,14 +139,14 @@ func connections(bulkBytes int) [][]byte {
 }
 
 // expected returns the replies of a server whose only command is PING.
-func expected(limits Limits, b []byte) []byte {
+func expected(server release.Server, limits Limits, b []byte) []byte {
 	s := parseWhole(limits, b)
 	w := Writer{}
 	for _, args := range s.requests {
 		switch {
 		case len(args) == 0:
 		case !strings.EqualFold(args[0], "PING"):
-			w.Error(unknownCommand(args))
+			w.Error(unknownCommand(server, args))
 		case !limits.Authenticated:
 			w.Error("NOAUTH Authentication required.")
 		case len(args) > 2:
@@ -151,11 +164,14 @@ func expected(limits Limits, b []byte) []byte {
 }
 
 // unknownCommand quotes the request as in processCommand: 128 bytes, each argument up to its first NUL.
-func unknownCommand(args []string) string {
+func unknownCommand(server release.Server, args []string) string {
 	const quotedBytes = 128
 	quote := func(s string, room int) string {
 		s, _, _ = strings.Cut(s, "\x00")
 		return s[:min(len(s), room)]
+	}
+	if len(args) == 1 && server.Has(release.ShortUnknownCommand) {
+		return fmt.Sprintf("ERR unknown command '%s'", quote(args[0], quotedBytes))
 	}
 	var quoted strings.Builder
 	for _, arg := range args[1:] {
@@ -206,7 +222,7 @@ func TestParseIntAgainstRedis(t *testing.T) {
 
 // TestWriterAgainstRedis compares every type of reply in both RESP versions.
 func TestWriterAgainstRedis(t *testing.T) {
-	socket := startRedis(t, "--enable-debug-command", "yes")
+	socket, server := startRedis(t, "--enable-debug-command", "yes"), releaseOfRedis(t)
 	for _, proto := range []int{2, 3} {
 		request := AppendCommandStrings(nil, "HELLO", strconv.Itoa(proto))
 		w := Writer{Proto: proto}
@@ -239,7 +255,7 @@ func TestWriterAgainstRedis(t *testing.T) {
 			{[]string{"UNSUBSCRIBE", "channel"},
 				func() { w.Push(3); w.BulkString("unsubscribe"); w.BulkString("channel"); w.Int(0) }},
 			{[]string{"SELECT", "0"}, func() { w.Simple("OK") }},
-			{[]string{"a\r\nb\n"}, func() { w.Error("ERR unknown command 'a\r\nb\n', with args beginning with: ") }},
+			{[]string{"a\r\nb\n"}, func() { w.Error(unknownCommand(server, []string{"a\r\nb\n"})) }},
 		} {
 			request = AppendCommandStrings(request, c.command...)
 			c.write()
@@ -254,6 +270,7 @@ func TestWriterAgainstRedis(t *testing.T) {
 // TestDoubleAgainstRedis compares the format of floating-point numbers in both RESP versions.
 func TestDoubleAgainstRedis(t *testing.T) {
 	socket := startRedis(t, "--zset-max-listpack-entries", "0") // a listpack would convert -0 to 0
+	shortest := releaseOfRedis(t).Has(release.ShortestNumbers)
 	doubles := []float64{0, math.Copysign(0, -1), 1, -1, 3, 100, 1e5, 123456789, 1e16, 1e17, 1e21, 0.1, 3.1, 1e-4, 1e-5,
 		math.Pi, math.MaxFloat64,
 		math.SmallestNonzeroFloat64, math.Inf(1), math.Inf(-1), 1 << 53, 1<<53 + 2, 0.5, -2.25}
@@ -266,7 +283,7 @@ func TestDoubleAgainstRedis(t *testing.T) {
 	for _, proto := range []int{2, 3} {
 		for some := range slices.Chunk(doubles, 200) {
 			request := AppendCommandStrings(nil, "HELLO", strconv.Itoa(proto))
-			w := Writer{Proto: proto}
+			w := Writer{Proto: proto, Shortest: shortest}
 			for _, f := range some {
 				request = AppendCommandStrings(request, "DEL", "scores")
 				request = AppendCommandStrings(request, "ZADD", "scores", strconv.FormatFloat(f, 'g', -1, 64), "member")
@@ -311,4 +328,9 @@ func exchange(socket string, b []byte) ([]byte, error) {
 func startRedis(t *testing.T, options ...string) (socket string) {
 	t.Helper()
 	return filepath.Join(oracle.Start(t, append([]string{"--unixsocket", "s"}, options...)...).Dir, "s")
+}
+
+func releaseOfRedis(t *testing.T) release.Server {
+	t.Helper()
+	return release.OfInfo(oracle.Start(t).Must("INFO server"))
 }

@@ -6,11 +6,12 @@ import (
 	"testing"
 )
 
-// TestACLRulesOfRedis70: with compatibility redis-7.0, ACL GETUSER shows the same rules for commands as redis-server,
-// whose order is random.
-func TestACLRulesOfRedis70(t *testing.T) {
-	conn := connect(t, startOracle(t))
-	b := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-7.0"}})
+// TestACLRulesOfRedis: ACL GETUSER shows the same rules for commands as redis-server. In Redis 7.0 their order is
+// random.
+func TestACLRulesOfRedis(t *testing.T) {
+	o := startOracle(t)
+	conn := connect(t, o)
+	b := newBench(t, testSetup{like: o, options: map[string]string{"compatibility": "redis-7.0"}})
 	s := b.client()
 	for _, rules := range []string{
 		"+memory|doctor", "+memory|doctor +memory", "+memory +@all +client|id", "+@all -memory|doctor -memory",

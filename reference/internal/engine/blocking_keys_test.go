@@ -103,7 +103,7 @@ func TestMigratingKeysAreNotServed(t *testing.T) {
 // it.
 func TestServedWaitsInTheStream(t *testing.T) {
 	o := startOracle(t)
-	b := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-7.0"}})
+	b := newBench(t, testSetup{like: o, options: map[string]string{"compatibility": "redis-7.0"}})
 	theirs := &streamReader{conn: connect(t, o)}
 	theirs.follow(t)
 	b.Source.Open(replication.NewID(b.Rand))
@@ -138,7 +138,7 @@ func TestServedWaitsInTheStream(t *testing.T) {
 		}
 		want, got := theirs.untilMarker(t), string(ours.Reply.Buf)
 		ours.Reply.Buf = nil
-		if withoutTimes(got) != withoutTimes(want) {
+		if !sameStream(releaseOfServer(o), wait, got, want) {
 			t.Errorf("%s\n here  %q\n redis %q", wait, got, want)
 		}
 		b.do(client, "DEL", "{t}l", "{t}z", "{t}x")

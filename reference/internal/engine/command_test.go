@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 )
 
 // since72 has the commands that the oracle, redis-server 7.0, lacks or has in an older form.
@@ -22,15 +24,23 @@ var since72 = map[string]bool{
 // TestTableAgreesWithRedis compares the reply to COMMAND with that of redis-server: name, arity, flags, key positions,
 // categories, tips and key specifications without their notes.
 func TestTableAgreesWithRedis(t *testing.T) {
-	theirs := describedCommands(parseReply(t, connect(t, startOracle(t)).do("COMMAND")))
-	b := newBench(t, testSetup{})
+	o := startOracle(t)
+	theirs := describedCommands(parseReply(t, connect(t, o).do("COMMAND")))
+	b := newBench(t, testSetup{like: o})
 	ours := describedCommands(parseReply(t, []byte(b.do(b.client(), "COMMAND"))))
-	if len(ours) != table.rows {
-		t.Errorf("COMMAND tells %d rows, the table has %d", len(ours), table.rows)
+	all := newBench(t, testSetup{})
+	if rows := len(describedCommands(parseReply(t, []byte(all.do(all.client(), "COMMAND"))))); rows != table.rows {
+		t.Errorf("COMMAND tells %d rows, the table has %d", rows, table.rows)
 	}
+	emulates := releaseOfServer(o).Has(release.Redis72)
 	for _, name := range slices.Sorted(maps.Keys(ours)) {
-		if since72[name] || isNewer(name) {
+		switch {
+		case !emulates && (since72[name] || isNewer(name)):
 			continue
+		case emulates && table.byName[name].Group == "module":
+			continue // vector sets are a module, which not every build has
+		case emulates && slices.Contains([]string{"georadius", "georadiusbymember", "xread", "xreadgroup"}, name):
+			theirs[name] = strings.ReplaceAll(theirs[name], " incomplete", "") // added by a security patch of 2026
 		}
 		if ours[name] != theirs[name] {
 			t.Errorf("%s\n here  %s\n redis %s", name, ours[name], theirs[name])
@@ -52,8 +62,9 @@ func TestCommandSameInBothProtocols(t *testing.T) {
 
 // TestHelpAgreesWithRedis compares the arguments in HELP. The descriptions are our own.
 func TestHelpAgreesWithRedis(t *testing.T) {
-	conn := connect(t, startOracle(t))
-	b := newBench(t, testSetup{})
+	o := startOracle(t)
+	conn := connect(t, o)
+	b := newBench(t, testSetup{like: o})
 	for container, own := range map[string][]string{
 		"CLUSTER": {"CANCELSLOTMIGRATIONS", "GETSLOTMIGRATIONS",
 			"MIGRATION (IMPORT <start slot> <end slot> [<start slot> <end slot> ...]|STATUS (ID <id>|ALL)|CANCEL (ID " +

@@ -12,8 +12,10 @@ import (
 )
 
 // newStandalone returns a bench in standalone mode.
-func newStandalone(t testing.TB) *bench {
-	b := newBench(t, testSetup{options: map[string]string{"enable-debug-command": "yes"}})
+func newStandalone(t testing.TB) *bench { return newStandaloneLike(t, nil) }
+
+func newStandaloneLike(t testing.TB, redis *oracle.Server) *bench {
+	b := newBench(t, testSetup{like: redis, options: map[string]string{"enable-debug-command": "yes"}})
 	b.Cluster = nil
 	return b
 }
@@ -28,7 +30,7 @@ func TestDatabases(t *testing.T) {
 	o := oracle.Start(t, "--enable-debug-command", "yes")
 	for _, proto := range []int{2, 3} {
 		d := &diffTest{t: t, oracle: o, proto: proto, name: "databases.txt", clients: map[string]*diffClient{},
-			bench: newStandalone(t)}
+			bench: newStandaloneLike(t, o)}
 		d.run(string(text))
 	}
 }
@@ -38,7 +40,8 @@ func TestDatabases(t *testing.T) {
 func TestRandomDatabases(t *testing.T) {
 	t.Parallel()
 	const databases, clients, requests = 4, 3, 4000
-	redis, b := oracle.Start(t, "--enable-debug-command", "yes"), newStandalone(t)
+	redis := oracle.Start(t, "--enable-debug-command", "yes")
+	b := newStandaloneLike(t, redis)
 	r := rand.New(rand.NewPCG(uint64(os.Getpid()), 1))
 	ours, theirs := make([]*Session, clients), make([]*rawConn, clients)
 	for i := range ours {

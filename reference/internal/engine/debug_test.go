@@ -80,8 +80,10 @@ func TestDebugProtocol(t *testing.T) {
 // TestDebugObject compares the reply with redis-server's, except for the address and the serialized length, which is
 // that of our DUMP without type, version and checksum.
 func TestDebugObject(t *testing.T) {
-	b := newBench(t, testSetup{options: map[string]string{"enable-debug-command": "yes", "rdbcompression": "no"}})
-	s, theirs := b.client(), connect(t, startOracle(t))
+	o := startOracle(t)
+	b := newBench(t, testSetup{like: o,
+		options: map[string]string{"enable-debug-command": "yes", "rdbcompression": "no"}})
+	s, theirs := b.client(), connect(t, o)
 	theirs.do("FLUSHALL")
 	length := regexp.MustCompile(`serializedlength:\d+`)
 	// address, times, and details of quicklists

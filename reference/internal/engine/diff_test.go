@@ -4,25 +4,22 @@ import (
 	"bufio"
 	"bytes"
 	"embed"
-	commandline "flag"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
 //go:embed testdata/diff
 var scripts embed.FS
-
-// emulated makes TestSameRepliesAsRedis compare with another release: -compatibility redis-8.8, with redis-server of
-// that release on PATH.
-var emulated = commandline.String("compatibility", "", "release of the redis-server on PATH, for the engine to emulate")
 
 // TestSameRepliesAsRedis runs the scripts in testdata/diff against a live redis-server and an Engine, in both versions
 // of the protocol, and compares the replies byte by byte.
@@ -37,6 +34,9 @@ var emulated = commandline.String("compatibility", "", "release of the redis-ser
 //
 // <b> in a request is replaced by the id of client b. "b<" reads a message for client b, "sleep 20" waits for 20
 // milliseconds, and "#" starts a comment.
+//
+// The engine emulates the release of the server. A line that begins with "[before 8.0]" or "[since 7.2]" is only for
+// those releases, and a comment gives the reason.
 func TestSameRepliesAsRedis(t *testing.T) {
 	o := startOracle(t)
 	files, err := scripts.ReadDir("testdata/diff")
@@ -51,11 +51,8 @@ func TestSameRepliesAsRedis(t *testing.T) {
 		for _, proto := range []int{2, 3} {
 			t.Run(strings.TrimSuffix(file.Name(), ".txt")+"/resp"+strconv.Itoa(proto), func(t *testing.T) {
 				options := map[string]string{"enable-debug-command": "yes", "cluster-enabled": "yes"}
-				if *emulated != "" {
-					options["compatibility"] = *emulated
-				}
 				d := &diffTest{t: t, oracle: o, proto: proto, name: file.Name(), clients: map[string]*diffClient{},
-					bench: newBench(t, testSetup{options: options})}
+					bench: newBench(t, testSetup{options: options, like: o})}
 				d.run(string(text))
 			})
 		}
@@ -80,9 +77,10 @@ type diffClient struct {
 
 func (d *diffTest) run(text string) {
 	d.client("cleaner").conn.do("FLUSHALL")
+	server := releaseOfServer(d.oracle)
 	scanner := bufio.NewScanner(strings.NewReader(text))
 	for n := 1; scanner.Scan(); n++ {
-		line := strings.TrimSpace(scanner.Text())
+		line := lineFor(server, strings.TrimSpace(scanner.Text()))
 		if line != "" && !strings.HasPrefix(line, "#") {
 			d.step(n, line)
 		}
@@ -93,6 +91,31 @@ func (d *diffTest) run(text string) {
 		}
 		if got := c.conn.do("PING", "end of script"); !bytes.Contains(got, []byte("end of script")) {
 			d.t.Errorf("%s: client %s has unread replies of redis-server: %q", d.name, name, got)
+		}
+	}
+}
+
+var lineCondition = regexp.MustCompile(`^\[(before|since) (\d+\.\d+)\] `)
+
+// lineFor returns a line without its condition, or "" if it is for other releases.
+func lineFor(server release.Server, line string) string {
+	m := lineCondition.FindStringSubmatch(line)
+	switch {
+	case m == nil:
+		return line
+	case (m[1] == "since") == (server.Number >= releaseOf(m[2])):
+		return line[len(m[0]):]
+	}
+	return ""
+}
+
+func TestLinesForSomeReleases(t *testing.T) {
+	for line, want := range map[string]string{
+		"PING": "PING", "[since 7.4] PING": "PING", "[since 8.0] PING": "", "[before 7.4] PING": "",
+		"[before 8.0] b> PING": "b> PING",
+	} {
+		if got := lineFor(release.Server{Number: 704}, line); got != want {
+			t.Errorf("%s: %q, want %q", line, got, want)
 		}
 	}
 }

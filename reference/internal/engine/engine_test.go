@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/migration"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
+	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -80,6 +81,8 @@ type testSetup struct {
 	file    *nodesconf.File // nil: a fresh node with all slots
 	options map[string]string
 	defects string
+	// like is the server whose release to emulate. The options say how to emulate Redis 7.0.
+	like *oracle.Server
 }
 
 func newBench(t testing.TB, setup testSetup) *bench {
@@ -89,6 +92,13 @@ func newBench(t testing.TB, setup testSetup) *bench {
 	for name, value := range setup.options {
 		if err := options.SetAtStart(name, value); err != nil {
 			t.Fatal(err)
+		}
+	}
+	if setup.like != nil {
+		if value := releaseOfServer(setup.like).Compatibility(); value != "default" {
+			if err := options.SetAtStart("compatibility", value); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 	defects, err := defect.Parse(setup.defects)

@@ -11,8 +11,9 @@ import (
 // TestGeoSearchesAsRedis compares searches among random positions with redis-server, including the order of unsorted
 // results.
 func TestGeoSearchesAsRedis(t *testing.T) {
-	conn := connect(t, startOracle(t))
-	b := newBench(t, testSetup{})
+	o := startOracle(t)
+	conn := connect(t, o)
+	b := newBench(t, testSetup{like: o})
 	client := b.client()
 	r := rand.New(rand.NewPCG(1, 2))
 	same := func(args ...string) {

@@ -9,7 +9,8 @@ import (
 
 // TestIdletime compares which commands update the access time of a key. The tolerance is a second.
 func TestIdletime(t *testing.T) {
-	b, theirs := newBench(t, testSetup{}), connect(t, startOracle(t))
+	o := startOracle(t)
+	b, theirs := newBench(t, testSetup{like: o}), connect(t, o)
 	theirs.do("FLUSHALL")
 	s := b.client()
 	both := func(request string) (ours, redis string) {

@@ -104,8 +104,9 @@ func TestBacklogCountsForReplicas(t *testing.T) {
 
 // TestCountersAgreeWithRedis compares the counters in INFO after the same requests.
 func TestCountersAgreeWithRedis(t *testing.T) {
-	b := newBench(t, testSetup{options: map[string]string{"enable-debug-command": "yes"}})
-	s, conn := b.client(), connect(t, startOracle(t))
+	o := startOracle(t)
+	b := newBench(t, testSetup{like: o, options: map[string]string{"enable-debug-command": "yes"}})
+	s, conn := b.client(), connect(t, o)
 	for _, request := range []string{
 		"CONFIG RESETSTAT", "SET k v", "GET k", "GET nosuch", "GET", "NOSUCH", "INCR k", "MGET a b", "CLUSTER NOSUCH",
 		"CLUSTER ADDSLOTS x",

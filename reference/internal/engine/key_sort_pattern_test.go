@@ -10,8 +10,9 @@ import (
 // TestSortByAndGet compares SORT with patterns with a redis-server in standalone mode. In cluster mode, an engine that
 // emulates a release with such patterns replies the same for keys in one slot.
 func TestSortByAndGet(t *testing.T) {
-	conn := connect(t, oracle.Start(t))
-	alone := newBench(t, testSetup{})
+	o := oracle.Start(t)
+	conn := connect(t, o)
+	alone := newBench(t, testSetup{like: o})
 	alone.Cluster = nil
 	inSlot := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-8.8"}})
 	clients := map[string]func(args ...string) string{}

@@ -4,8 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 )
 
 // TestRandomObjectsAsRedis sends random commands for lists, hashes, sets and sorted sets to an Engine and redis-server.
@@ -13,7 +17,7 @@ import (
 func TestRandomObjectsAsRedis(t *testing.T) {
 	const requests, seed = 12000, 20261122
 	o := startOracle(t)
-	b := newBench(t, testSetup{})
+	b := newBench(t, testSetup{like: o})
 	client, conn := b.client(), connect(t, o)
 	r := rand.New(rand.NewPCG(seed, 1))
 	for n := range requests {
@@ -112,13 +116,20 @@ func randomRequest(r *rand.Rand, n int) []string {
 // TestScoresReadAsByRedis compares how texts are parsed as scores.
 func TestScoresReadAsByRedis(t *testing.T) {
 	const texts, seed = 2000, 7
-	conn := connect(t, startOracle(t))
-	b := newBench(t, testSetup{})
+	o := startOracle(t)
+	conn := connect(t, o)
+	b := newBench(t, testSetup{like: o})
 	client := b.client()
 	r := rand.New(rand.NewPCG(seed, 2))
 	pieces := []string{"0", "1", "9", "12", ".", "-", "+", "e", "E5", "e-3", "e400", "e-330", "x", "0x", "0X1", "p",
 		"p4", "P-2", "a", "f",
 		"inf", "INFINITY", "nan", " ", "_", "(", "00", "123456789012345678901234567890", "\x00", "\t"}
+	if server := releaseOfServer(o); server.Has(release.Redis80) && !server.Has(release.Redis88) {
+		// these releases use a library that refuses blanks, hexadecimal digits and underflow
+		pieces = slices.DeleteFunc(pieces, func(piece string) bool {
+			return strings.ContainsAny(piece, " \txX") || strings.HasPrefix(piece, "e-")
+		})
+	}
 	for range texts {
 		text := ""
 		for range 1 + r.IntN(5) {

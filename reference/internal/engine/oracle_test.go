@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
@@ -25,6 +26,10 @@ func startOracle(t *testing.T) *oracle.Server {
 		time.Sleep(50 * time.Millisecond)
 	}
 	return redis
+}
+
+func releaseOfServer(redis *oracle.Server) release.Server {
+	return release.OfInfo(redis.Must("INFO server"))
 }
 
 // rawConn is a client that returns the bytes of replies.

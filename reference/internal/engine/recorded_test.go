@@ -137,7 +137,7 @@ func sameReply(mode, got, want string) bool {
 	return got == want
 }
 
-// isNewer reports whether a command is newer than the oracle, redis-server 7.0.
+// isNewer reports whether a command is newer than Redis 7.2.
 func isNewer(name string) bool {
 	cmd := table.byName[name]
 	return cmd != nil && (strings.HasPrefix(cmd.Since, "7.4") || cmd.Since >= "8")

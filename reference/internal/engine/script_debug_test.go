@@ -26,7 +26,7 @@ return {a, 'b'}`
 // TestDebuggerIsThatOfRedis debugs scripts here and on redis-server, with the same answers.
 func TestDebuggerIsThatOfRedis(t *testing.T) {
 	redis := startOracle(t)
-	b := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-7.0"}})
+	b := newBench(t, testSetup{like: redis, options: map[string]string{"compatibility": "redis-7.0"}})
 	for _, session := range []struct{ script, commands string }{
 		{debugged, `s|s|p|p t|s|s|s|p m|p a|p x|w|t|s|b 12|b 99|c|c|l|l 3 1|r get k|e return 1+1|e a|m|m 5|m 0|b|b 14|c|b -14|` +
 			`b -14|b|s|b 0|c`},

@@ -2,22 +2,37 @@ package engine
 
 import (
 	"reflect"
+	"slices"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/release"
 )
 
-// TestSyntax compares the arguments in COMMAND DOCS with those of redis-server.
+// TestSyntax compares the arguments in COMMAND DOCS with those of redis-server. They are those of Redis 7.0, also if
+// another release is emulated. Later ones have renamed and added much, so there groups and tokens are compared.
 func TestSyntax(t *testing.T) {
-	theirs := documentation(parseReply(t, connect(t, startOracle(t)).do("COMMAND", "DOCS")))
-	b := newBench(t, testSetup{})
+	o := startOracle(t)
+	theirs := documentation(parseReply(t, connect(t, o).do("COMMAND", "DOCS")))
+	b := newBench(t, testSetup{like: o})
 	ours := documentation(parseReply(t, []byte(b.do(b.client(), "COMMAND", "DOCS"))))
+	fields := []string{"arguments", "doc_flags", "deprecated_since", "since", "group"}
+	renamed := releaseOfServer(o).Has(release.Redis72)
+	if renamed {
+		fields = []string{"group"}
+	}
 	compared := 0
 	for name, docs := range ours {
 		if since72[name] || theirs[name] == nil {
 			continue
 		}
-		for _, field := range []string{"arguments", "doc_flags", "deprecated_since", "since", "group"} {
+		for _, field := range fields {
 			if !reflect.DeepEqual(docs[field], theirs[name][field]) {
 				t.Errorf("%s: %s\n here  %v\n redis %v", name, field, docs[field], theirs[name][field])
+			}
+		}
+		for _, token := range tokensOf(docs["arguments"]) {
+			if !isNewer(name) && !slices.Contains(tokensOf(theirs[name]["arguments"]), token) {
+				t.Errorf("%s: redis has no token %s", name, token)
 			}
 		}
 		if docs["arguments"] != nil {
@@ -32,6 +47,22 @@ func TestSyntax(t *testing.T) {
 			t.Errorf("syntax.txt has %s, which is no command", name)
 		}
 	}
+}
+
+// tokensOf returns the fixed words of arguments in COMMAND DOCS.
+func tokensOf(arguments any) (tokens []string) {
+	list, _ := arguments.([]any)
+	for _, argument := range list {
+		for field := range slices.Chunk(argument.([]any), 2) {
+			switch field[0] {
+			case "token":
+				tokens = append(tokens, field[1].(string))
+			case "arguments":
+				tokens = append(tokens, tokensOf(field[1])...)
+			}
+		}
+	}
+	return tokens
 }
 
 // documentation converts a reply to COMMAND DOCS to a map by full name, including subcommands.

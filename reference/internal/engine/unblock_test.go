@@ -15,7 +15,7 @@ func TestUnblockAsRedis(t *testing.T) {
 		{"BZPOPMIN z 0", "timeout"}, {"BZMPOP 0 1 z MIN", "ERROR"}, {"XREAD BLOCK 0 STREAMS x $", ""},
 		{"XREAD BLOCK 0 STREAMS x $", "ERROR"}, {"WAIT 5 0", ""}, {"WAIT 5 0", "ERROR"},
 	} {
-		b := newBench(t, testSetup{})
+		b := newBench(t, testSetup{like: o})
 		waiter, conn := b.client(), connect(t, o)
 		theirID := strings.TrimSpace(string(conn.do("CLIENT", "ID"))[1:])
 		if status := b.Execute(waiter, words(strings.Fields(c.request)...)); status != Blocked {
