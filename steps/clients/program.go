@@ -30,9 +30,9 @@ var programs embed.FS
 //
 //	INTERPRETER -c SCRIPT HOST PORT READS
 //
-// and prints the name and version of the library as a line of JSON. It then reads requests from standard
-// input, one per line: ["set","key","value"]. It answers each with a line: ["ok",values...] or ["error","text"]; null
-// is a missing key. It ends when its input does.
+// and prints the name and version of the library as a line of JSON. It then reads requests from standard input, one per
+// line: ["set","key","value"]. It answers each with a line: ["ok",values...] or ["error","text"]; null is a missing
+// key. It ends when its input does.
 type program struct {
 	name        string
 	interpreter string
@@ -64,7 +64,7 @@ func (p program) library() Library {
 			}
 			c, err := p.open(ctx, interpreter, host, port, reads)
 			if err != nil {
-				return nil, &target.Unavailable{Reason: fmt.Sprintf("the client library %s cannot start: %v", p.name, err)}
+				return nil, &target.Unavailable{Reason: fmt.Sprintf("%s cannot start: %v", p.name, err)}
 			}
 			return c, nil
 		},
@@ -102,7 +102,7 @@ func (p program) find() (string, error) {
 }
 
 // try checks that the program gets as far as sending something to a node. The node is a port that never answers, so no
-// server can be the cause of an error. The type of an exception would not tell: a library may raise any for a bad reply.
+// server can be the cause of an error. The type of an exception would not tell: a bad reply may raise any.
 func (p program) try(ctx context.Context, interpreter string, reads Reads) error {
 	node, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

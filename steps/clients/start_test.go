@@ -135,7 +135,7 @@ func TestRefusedLibraries(t *testing.T) {
 func TestWithoutBacktrace(t *testing.T) {
 	for output, want := range map[string]string{
 		"Traceback (most recent call last):\n  File \"a\", line 1\n    f()\nTypeError: no\n": "TypeError: no",
-		"a.rb:4: no (RuntimeError)\n\tfrom -e:70:in `<main>'\n":                              "a.rb:4: no (RuntimeError)",
+		"a.rb:4: no (Error)\n\tfrom -e:70:in `<main>'\n":                                     "a.rb:4: no (Error)",
 		"PHP Fatal error: no\nStack trace:\n#0 {main}\n  thrown in a\n":                      "PHP Fatal error: no",
 		"a.js:1\n  f();\n  ^\n\nTypeError: no\n    at a.js:1 {\n  code: 1\n}\n\nNode.js v18": "a.js:1 TypeError: no",
 		strings.Repeat("x", 1000): strings.Repeat("x", 300) + " … " + strings.Repeat("x", 300),
