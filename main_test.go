@@ -13,7 +13,7 @@ import (
 func TestExitCodes(t *testing.T) {
 	wrong, stale := filepath.Join(t.TempDir(), "wrong.yaml"), filepath.Join(t.TempDir(), "stale.yaml")
 	for file, text := range map[string]string{wrong: "deviations: yes",
-		stale: "deviations:\n- id: redirection/moved/1\n  reason: redis-server passes it\n"} {
+		stale: "deviations:\n- id: redirection/moved/1\n  reason: the reference passes it\n"} {
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +76,7 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"run", "--declaration", wrong}, reports.ExitUsage},
 		{[]string{"run", "--baseline", "no-such-file"}, reports.ExitUsage},
 		{[]string{"run", "--rerun-failed", wrong}, reports.ExitUsage},
-		{[]string{"run", "--no-report", "--quiet", "--target", "redis-server", "--id", "redirection/moved/1",
+		{[]string{"run", "--no-report", "--quiet", "--target", "reference", "--id", "redirection/moved/1",
 			"--declaration", stale}, reports.ExitUnexpected},
 		{[]string{"run", "--no-report", "--quiet", "--target", "exec:no-such-program"}, reports.ExitNothing},
 		{[]string{"run", "--no-report", "--quiet", "--require", "--target", "exec:no-such-program"},

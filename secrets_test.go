@@ -16,11 +16,13 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // TestNothingShowsThePassword has every command that connects look at a cluster with a password, and searches all that
 // it prints and writes.
 func TestNothingShowsThePassword(t *testing.T) {
+	needs.Program(t, "redis-server")
 	const password = "hunter2:&sesame"
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
@@ -30,7 +32,7 @@ func TestNothingShowsThePassword(t *testing.T) {
 	defer cancel()
 	c, err := server.Start(ctx, target.Topology{Nodes: 1, Options: map[string]string{"requirepass": password}})
 	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
+		t.Fatal(err)
 	}
 	defer c.Close()
 	addr := c.Nodes()[0].Addr()

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/command"
 )
 
@@ -233,6 +234,9 @@ const (
 func TestClusterErrors(t *testing.T) {
 	for _, spec := range []string{"reference", "redis-server"} {
 		t.Run(spec, func(t *testing.T) {
+			if spec == "redis-server" {
+				needs.Program(t, spec)
+			}
 			s := setStage(t, spec)
 			drawn := map[string]bool{}
 			for _, p := range provocations {

@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/target/remote"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
@@ -18,9 +18,7 @@ import (
 // redisServer returns the redis-server on PATH as a target. `make conformance` runs the whole suite against it.
 func redisServer(t *testing.T) target.Target {
 	t.Helper()
-	if _, err := exec.LookPath("redis-server"); err != nil {
-		t.Fatal("redis-server is not on PATH; `make test` installs it")
-	}
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/remote"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/check"
 )
@@ -22,6 +23,7 @@ import (
 // by the ACL of a user. Scenarios with restricted commands are unsupported, with the service's own error as the reason.
 // All others must pass, also if the nodes announce host names or no host.
 func TestManagedServices(t *testing.T) {
+	needs.Program(t, "redis-server")
 	restricted := "bgrewriteaof bgsave config debug migrate module psync replicaof save shutdown slaveof sync"
 	rules := "on >customers ~* &* +@all -acl|setuser -acl|deluser -cluster|addslots -cluster|delslots " +
 		"-cluster|setslot -cluster|links"
@@ -52,7 +54,7 @@ func TestManagedServices(t *testing.T) {
 			const primaries = 3
 			started, err := server.Start(ctx, target.Topology{Nodes: primaries})
 			if err != nil {
-				t.Fatal("this test needs redis-server on PATH: ", err)
+				t.Fatal(err)
 			}
 			defer started.Close()
 			nodes := started.Nodes()
@@ -61,7 +63,8 @@ func TestManagedServices(t *testing.T) {
 					fmt.Sprintf("CLUSTER SET-CONFIG-EPOCH %d", i+1),
 					fmt.Sprintf("CLUSTER ADDSLOTSRANGE %d %d", i*wire.Slots/primaries,
 						(i+1)*wire.Slots/primaries-1),
-					"CLUSTER MEET " + strings.Replace(nodes[(i+1)%primaries].Addr(), ":", " ", 1),
+					// a node that knows another refuses an epoch, so it meets none that comes later
+					"CLUSTER MEET " + strings.Replace(nodes[0].Addr(), ":", " ", 1),
 				} {
 					if reply, err := target.Ask(ctx, n.Addr(), strings.Fields(command)...); err != nil ||
 						reply.IsError() {

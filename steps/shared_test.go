@@ -16,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/remote"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
@@ -24,6 +25,7 @@ import (
 // TestSharedCluster runs the suite on a cluster of 5 primaries, one of them without a replica, while others write to
 // it. Their keys must not change, nor any option or epoch.
 func TestSharedCluster(t *testing.T) {
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +37,7 @@ func TestSharedCluster(t *testing.T) {
 		target.Topology{Nodes: 2*primaries - 1,
 			Options: map[string]string{target.NodeTimeoutOption: "2000", "repl-diskless-sync-delay": "0"}})
 	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
+		t.Fatal(err)
 	}
 	defer c.Close()
 	nodes := c.Nodes()

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
@@ -22,6 +23,7 @@ func TestEveryAbilityIsChecked(t *testing.T) {
 
 // DEBUG is no part of the protocol: scenarios that send it do not fail on a server that forbids or lacks it.
 func TestDebugIsAnAbility(t *testing.T) {
+	needs.Program(t, "redis-server")
 	for options, reason := range map[string]string{
 		"--enable-debug-command no": "without enable-debug-command yes",
 		"--rename-command DEBUG ''": "has no DEBUG",

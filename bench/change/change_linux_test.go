@@ -7,11 +7,13 @@ import (
 
 	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/result"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // A real cluster goes through all changes. The outage of the killed primary's slots must be found, and all requests
 // counted.
 func TestMeasure(t *testing.T) {
+	needs.Program(t, "redis-server")
 	o := DefaultOptions()
 	o.Targets, o.Steady, o.NodeTimeout, o.RatePerSecond = []string{"redis-server"}, time.Second, time.Second, 500
 	var lines []result.Timeline

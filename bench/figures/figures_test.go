@@ -10,10 +10,12 @@ import (
 
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // Every figure is measured on a real server and has a plausible value.
 func TestAllFigures(t *testing.T) {
+	needs.Program(t, "redis-server")
 	for _, g := range []group{redirection, migrations, queriesAt(6), work, applications, serverTimes[0], slotMoves,
 		readsDuringMove} {
 		t.Run(g.name, func(t *testing.T) {
@@ -42,6 +44,7 @@ func TestAllFigures(t *testing.T) {
 
 // Slot lookup is measured in this process, with go-redis as the base, and only if the reference is a target.
 func TestLookup(t *testing.T) {
+	needs.Program(t, "redis-server")
 	g := lookup
 	g.trials = 2
 	o := Options{Targets: []string{"redis-server", "reference"}, Seed: 1,
@@ -96,6 +99,7 @@ func TestUnsupportedFigures(t *testing.T) {
 
 // A server that cannot do its part has no peak figures, and does not end the benchmark.
 func TestPeakOfAServerThatLacksSomething(t *testing.T) {
+	needs.Program(t, "redis-server")
 	o := Options{Targets: []string{"exec:redis-server {options} --rename-command SET PUT"}}
 	found, err := peak.measure(t.Context(), o)
 	if err != nil || len(found) != len(peak.figures) {
@@ -165,6 +169,7 @@ func TestValidate(t *testing.T) {
 
 // Each target has a server of its own, and the base two. One that is not in cluster mode can take part.
 func TestLoads(t *testing.T) {
+	needs.Program(t, "redis-server")
 	alone := "alone=exec:redis-server {options} --cluster-enabled no"
 	for _, name := range []string{"command/lrange-100-p1", "command/multi-p4", "moved-replies"} {
 		o := Options{Targets: []string{alone, "redis-server"}, Seed: 1, Groups: []string{name}, Duration: time.Second}

@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/bench/result"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // Every cost is measured at every size of a real server. A size that cannot be reached ends the line, with the reason.
 func TestMeasure(t *testing.T) {
+	needs.Program(t, "redis-server")
 	o := Options{Targets: []string{"redis-server"}, Seed: 1, Nodes: []int{3}, Keys: []int{100_000},
 		Connections: []int{10, 200}}
 	var growths []result.Growth

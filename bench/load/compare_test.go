@@ -11,6 +11,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/stats"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // BenchmarkAgainstRedisBenchmark compares how many requests the generator and redis-benchmark send per second of
@@ -19,6 +20,8 @@ import (
 //
 //	go test -run '^$' -bench RedisBenchmark -benchtime 5x ./bench/load
 func BenchmarkAgainstRedisBenchmark(b *testing.B) {
+	needs.Program(b, "redis-server")
+	needs.Program(b, "redis-benchmark")
 	redis, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		b.Fatal(err)
@@ -26,7 +29,7 @@ func BenchmarkAgainstRedisBenchmark(b *testing.B) {
 	cluster, err := redis.Start(b.Context(),
 		target.Topology{Nodes: 1, Options: map[string]string{"cluster-enabled": "no"}})
 	if err != nil {
-		b.Fatalf("redis-server has to be installed: %v", err)
+		b.Fatal(err)
 	}
 	defer cluster.Close()
 	addr := cluster.Nodes()[0].Addr()
@@ -76,7 +79,7 @@ func redisBenchmarkNanos(b *testing.B, addr string, pipeline, requests int) floa
 		strconv.Itoa(pipeline),
 		"-c", "50", "-d", "64", "-r", "100000", "-q")
 	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Fatalf("redis-benchmark has to be installed: %v\n%s", err, out)
+		b.Fatalf("redis-benchmark: %v\n%s", err, out)
 	}
 	return float64(cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime()) / float64(requests)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/pace"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 func reads(f *fake) Config {
@@ -315,13 +316,14 @@ func TestOpenRefuses(t *testing.T) {
 
 // With a real server there are no errors, and all replies are as expected.
 func TestLiveServer(t *testing.T) {
+	needs.Program(t, "redis-server")
 	redis, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
 	}
 	cluster, err := redis.Start(t.Context(), target.Topology{Nodes: 1})
 	if err != nil {
-		t.Fatalf("redis-server has to be installed: %v", err)
+		t.Fatal(err)
 	}
 	defer cluster.Close()
 	addr := cluster.Nodes()[0].Addr()

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/duet"
 	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/result"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 const testDuration = 3 * time.Second
@@ -38,6 +39,7 @@ func (e *ender) Growths([]result.Growth)   {}
 // A complete run on real servers, interrupted before its last series: the results so far are kept, and the files agree
 // with them.
 func TestRun(t *testing.T) {
+	needs.Program(t, "redis-server")
 	o := DefaultOptions()
 	o.Targets, o.Parts, o.Suite = []string{"redis-server", "redis-server"}, []string{PartServing}, "test"
 	o.Serving.Duration, o.Serving.Pipelines, o.Serving.Keys, o.Serving.Sweep = testDuration, []int{16}, 1000, false

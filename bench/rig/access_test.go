@@ -9,11 +9,13 @@ import (
 	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/secure"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // secured starts redis-server with TLS and a password.
 func secured(t *testing.T) (context.Context, *Server) {
 	t.Helper()
+	needs.Program(t, "redis-server")
 	ctx, done, err := Reaching(t.Context(), Ways{Secure: secure.Means{TLS: true, Auth: true}})
 	if err != nil {
 		t.Fatal(err)

@@ -9,17 +9,19 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // A cluster that is already running is only written to if that is allowed, and never reconfigured.
 func TestExistingClusters(t *testing.T) {
+	needs.Program(t, "redis-server")
 	redis, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
 	}
 	cluster, err := redis.Start(t.Context(), target.Topology{Nodes: 1})
 	if err != nil {
-		t.Fatalf("redis-server has to be installed: %v", err)
+		t.Fatal(err)
 	}
 	defer cluster.Close()
 	addr := cluster.Nodes()[0].Addr()
@@ -61,6 +63,7 @@ func TestReferenceIsAProcess(t *testing.T) {
 
 // A cluster has the requested shape.
 func TestCluster(t *testing.T) {
+	needs.Program(t, "redis-server")
 	s, err := StartCluster(t.Context(), "redis-server", Shape{Primaries: 2, Replicas: 1, NodeTimeout: 5 * time.Second})
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/rig"
 	"github.com/clusterspec/clusterspec/bench/stats"
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // Tests of the whole benchmark with servers whose behaviour is known.
@@ -27,6 +28,7 @@ func honestOptions(d time.Duration) Options {
 // A real server that is paused for 50 ms in every second has this in its p99, because one in twenty requests is due
 // during a pause. A benchmark that waits for replies before it sends would miss it (coordinated omission).
 func TestPausesAreInTheP99(t *testing.T) {
+	needs.Program(t, "redis-server")
 	const (
 		pause  = 50 * time.Millisecond
 		period = time.Second

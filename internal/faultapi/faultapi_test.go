@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // running is `clusterspec cluster start --faults`.
@@ -192,9 +194,7 @@ func TestExample(t *testing.T) {
 			t.Errorf("%s lacks these lines of the page:\n%s", file, block[1])
 		}
 	}
-	if exec.Command("/usr/bin/python3", "-c", "import redis").Run() != nil {
-		t.Skip("this machine has no python3-redis")
-	}
+	needs.Package("python3-redis").Tried(t, exec.Command("/usr/bin/python3", "-c", "import redis").Run())
 	c := startCluster(t)
 	_, port, _ := net.SplitHostPort(c.addrs[1])
 	_, service, _ := net.SplitHostPort(c.service)

@@ -6,11 +6,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // TestRedisBenchmark runs the default tests of redis-benchmark on a cluster. Each must end with a result and without
 // errors.
 func TestRedisBenchmark(t *testing.T) {
+	needs.Program(t, "redis-benchmark")
 	nodes := startCluster(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

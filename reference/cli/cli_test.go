@@ -20,6 +20,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference"
 	"github.com/clusterspec/clusterspec/reference/cli"
 	"github.com/clusterspec/clusterspec/reference/ports"
@@ -335,6 +336,7 @@ func redisCliErr(args ...string) (string, error) {
 
 func redisCli(t *testing.T, args ...string) string {
 	t.Helper()
+	needs.Program(t, "redis-cli")
 	out, err := redisCliErr(args...)
 	if err != nil {
 		t.Fatalf("redis-cli %s: %v\n%s", strings.Join(args, " "), err, out)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/ports"
@@ -103,6 +104,7 @@ func (s *shell) state() (state string) {
 
 // TestRedisCLISnapshot loads the file of redis-cli --rdb into a redis-server.
 func TestRedisCLISnapshot(t *testing.T) {
+	needs.Program(t, "redis-cli")
 	s := startShell(t, nil)
 	for i := range 50 {
 		want(t, s.port, "+OK\r\n", "SET", key(i), strconv.Itoa(i))

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/ports"
@@ -29,6 +30,7 @@ func TestHistoriesOfProcesses(t *testing.T) {
 	for name, program := range map[string][]string{"clusterspec": {os.Args[0]}, "redis-server": {"redis-server"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			needs.Program(t, program[0])
 			for i := range *processHistories {
 				seed := *historySeed + uint64(i)
 				events := drawHistory(seed, true)

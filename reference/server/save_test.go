@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
@@ -77,6 +78,7 @@ func dialUntil(t *testing.T, addr string) *client {
 
 // TestSnapshotsAreCompatible: redis-server loads the RDB file of a node, and the reverse.
 func TestSnapshotsAreCompatible(t *testing.T) {
+	needs.Program(t, "redis-check-rdb")
 	for _, compression := range []string{"yes", "no"} {
 		dir := t.TempDir()
 		args := []string{"--cluster-enabled", "no", "--enable-debug-command", "yes", "--rdbcompression", compression}

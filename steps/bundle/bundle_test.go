@@ -12,12 +12,14 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
 func redisServer(t *testing.T) target.Target {
 	t.Helper()
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
@@ -83,6 +85,7 @@ func TestBundleOfAScenario(t *testing.T) {
 // TestClientScript expects that all bytes pass through the shell and redis-cli unchanged, and that ids and addresses
 // are replaced.
 func TestClientScript(t *testing.T) {
+	needs.Program(t, "redis-cli")
 	c, err := redisServer(t).Start(t.Context(), target.Topology{Nodes: 1})
 	if err != nil {
 		t.Fatal(err)
