@@ -29,6 +29,7 @@ type provocation struct {
 	after   string // requests that undo those
 	since   string // the version of Redis that introduced the command, when it is later than 7.0
 
+	ofValkey bool   // Redis lacks the command
 	before72 string // the text of a Redis before 7.2, when it is another
 }
 
@@ -148,27 +149,27 @@ var provocations = []provocation{
 		at:   "A", request: "CLUSTER SETSLOT " + keySlot + " NODE {B}"},
 	{command: "cluster|setslot", text: "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP",
 		at: "A", request: "CLUSTER SETSLOT 1 GENTLY"},
-	{command: "cluster|flushslot", since: "9.0", text: "ERR Invalid or out of range slot",
+	{command: "cluster|flushslot", ofValkey: true, text: "ERR Invalid or out of range slot",
 		at: "A", request: "CLUSTER FLUSHSLOT 16384"},
-	{command: "cluster|flushslot", since: "9.0", text: "ERR syntax error",
+	{command: "cluster|flushslot", ofValkey: true, text: "ERR syntax error",
 		at: "A", request: "CLUSTER FLUSHSLOT 1 SLOWLY"},
-	{command: "cluster|flushslot", since: "9.0", text: "READONLY You can't write against a read only replica.",
+	{command: "cluster|flushslot", ofValkey: true, text: "READONLY You can't write against a read only replica.",
 		at: "replica", request: "CLUSTER FLUSHSLOT 1"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR Slot migration can only be used on primary nodes.",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR Slot migration can only be used on primary nodes.",
 		at: "replica", request: "CLUSTER MIGRATESLOTS SLOTSRANGE 0 0 NODE {B}"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR syntax error",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR syntax error",
 		at: "A", request: "CLUSTER MIGRATESLOTS 0 0"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR No slot ranges specified",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR No slot ranges specified",
 		at: "A", request: "CLUSTER MIGRATESLOTS SLOTSRANGE NODE {B}"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR No end slot for final slot range",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR No end slot for final slot range",
 		at: "A", request: "CLUSTER MIGRATESLOTS SLOTSRANGE 0"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR Slots are not served by this node.",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR Slots are not served by this node.",
 		at: "B", request: "CLUSTER MIGRATESLOTS SLOTSRANGE 0 0 NODE {A}"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR Unknown node name: <node-id>",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR Unknown node name: <node-id>",
 		at: "A", request: "CLUSTER MIGRATESLOTS SLOTSRANGE 0 0 NODE 0123456789012345678901234567890123456789"},
-	{command: "cluster|migrateslots", since: "9.0", text: "ERR Target node can not be this node.",
+	{command: "cluster|migrateslots", ofValkey: true, text: "ERR Target node can not be this node.",
 		at: "A", request: "CLUSTER MIGRATESLOTS SLOTSRANGE 0 0 NODE {A}"},
-	{command: "cluster|cancelslotmigrations", since: "9.0", text: "ERR No migrations ongoing",
+	{command: "cluster|cancelslotmigrations", ofValkey: true, text: "ERR No migrations ongoing",
 		at: "A", request: "CLUSTER CANCELSLOTMIGRATIONS"},
 	{command: "cluster|migration", since: "8.4", text: "ERR unknown argument",
 		at: "A", request: "CLUSTER MIGRATION EXPORT 0 0"},
@@ -180,7 +181,7 @@ var provocations = []provocation{
 		at: "A", request: "CLUSTER MIGRATION IMPORT 0"},
 	{command: "cluster|migration", since: "8.4", text: "ERR Invalid or out of range slot",
 		at: "A", request: "CLUSTER MIGRATION IMPORT 0 16384"},
-	{command: "cluster|syncslots", since: "9.0",
+	{command: "cluster|syncslots", ofValkey: true,
 		text: "ERR CLUSTER SYNCSLOTS <word> should only be used by slot migration clients",
 		at:   "A", request: "CLUSTER SYNCSLOTS ACK"},
 	{command: "cluster|slot-stats", since: "8.2", text: "ERR Invalid or out of range slot",
@@ -240,11 +241,14 @@ func TestClusterErrors(t *testing.T) {
 			s := setStage(t, spec)
 			drawn := map[string]bool{}
 			for _, p := range provocations {
+				drawn[p.command+": "+p.text] = true
+				if !s.allows(p) {
+					continue
+				}
 				got := s.provoke(t, p)
 				if want := s.expected(p); !pattern(want).MatchString(got) {
 					t.Errorf("%s at %s: %q, want %q", p.request, p.at, got, want)
 				}
-				drawn[p.command+": "+p.text] = true
 			}
 			for name, list := range documented() {
 				for _, f := range list {
@@ -370,11 +374,11 @@ func setStage(t *testing.T, spec string) *stage {
 		t.Fatal(err)
 	}
 	s.await(t, "widow", "CLUSTER NODES", "disconnected")
+	s.level = wire.ParseInfo(s.do(t, "lone", "INFO server"))["redis_version"]
 	s.makeOrphan(t, nodes["orphan"])
 	if err := os.RemoveAll(s.dir(t, "homeless")); err != nil {
 		t.Fatal(err)
 	}
-	s.level = wire.ParseInfo(s.do(t, "lone", "INFO server"))["redis_version"]
 	return s
 }
 
@@ -413,7 +417,8 @@ func (s *stage) connect(t *testing.T, name, addr string) {
 	s.conns[name] = conn
 }
 
-// makeOrphan starts a node again on a nodes.conf in which it is a replica of nobody.
+// makeOrphan starts a node again on a nodes.conf in which it is a replica of nobody. Later releases of Redis
+// refuse such a file; then the stage has no orphan.
 func (s *stage) makeOrphan(t *testing.T, n target.Node) {
 	t.Helper()
 	conf := filepath.Join(s.dir(t, "orphan"), "nodes.conf")
@@ -430,7 +435,11 @@ func (s *stage) makeOrphan(t *testing.T, n target.Node) {
 		t.Fatal(err)
 	}
 	if err := n.(target.Restarter).Restart(t.Context()); err != nil {
-		t.Fatal(err)
+		if s.own || s.isBefore("7.2") || !strings.Contains(err.Error(), "corrupted cluster config file") {
+			t.Fatal(err)
+		}
+		delete(s.conns, "orphan")
+		return
 	}
 	s.connect(t, "orphan", n.Addr())
 }
@@ -505,14 +514,32 @@ func (s *stage) each(t *testing.T, at, requests string) {
 	}
 }
 
+// allows reports whether the server can be given a provocation.
+func (s *stage) allows(p provocation) bool {
+	if p.command == "cluster|syncslots" {
+		return s.own || s.isBefore("8.4") // then Redis has another command of that name, which closes the connection
+	}
+	return p.at != "orphan" || s.conns[p.at] != nil
+}
+
+// isBefore reports whether the version of Redis is older than one such as "7.2".
+func (s *stage) isBefore(version string) bool {
+	number := func(text string) int {
+		var major, minor int
+		_, _ = fmt.Sscanf(text, "%d.%d", &major, &minor) // 0 without a version
+		return 1000*major + minor
+	}
+	return number(s.level) < number(version)
+}
+
 // expected is what a server of this version says to a provocation.
 func (s *stage) expected(p provocation) string {
 	switch {
 	case s.own:
 		return p.text
-	case s.level < p.since:
+	case p.ofValkey || s.isBefore(p.since):
 		return "ERR unknown subcommand '<word>'. Try CLUSTER HELP."
-	case s.level < "7.2" && p.before72 != "":
+	case s.isBefore("7.2") && p.before72 != "":
 		return p.before72
 	}
 	return p.text

@@ -37,7 +37,11 @@ func TestMeasure(t *testing.T) {
 				t.Errorf("%s at %v: %v", g.ID, p.X, p.Y)
 			}
 		}
-		if key := g.Lines[0].Points[0].Y; g.ID == "keys/memory" && (key < 80 || key > 400) {
+		most := 800.0 // later releases keep kilobytes of statistics for each slot, which has only six keys here
+		if strings.HasPrefix(g.Lines[0].Name, "redis-server 7.") {
+			most = 400
+		}
+		if key := g.Lines[0].Points[0].Y; g.ID == "keys/memory" && (key < 80 || key > most) {
 			t.Errorf("a key of 16 bytes with a value of 64 takes %v bytes", key)
 		}
 	}
