@@ -56,7 +56,7 @@ func replaceFile(path string, content []byte) error {
 	_, err = next.Write(content)
 	err = errors.Join(err, next.Chmod(mode), next.Sync(), next.Close())
 	if err == nil {
-		err = os.Rename(next.Name(), path)
+		err = renameFile(next.Name(), path)
 	}
 	if err != nil {
 		os.Remove(next.Name())

@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/clusterspec/clusterspec/reference/config"
 )
@@ -46,7 +45,7 @@ func (systemDisk) open(path string, fresh bool) (diskFile, error) {
 	if fresh {
 		flags |= os.O_TRUNC
 	}
-	file, err := os.OpenFile(path, flags, 0o644)
+	file, err := openMovable(path, flags)
 	if err != nil {
 		return nil, err
 	}
@@ -54,12 +53,12 @@ func (systemDisk) open(path string, fresh bool) (diskFile, error) {
 }
 
 func (systemDisk) truncate(path string, bytes int64) error { return os.Truncate(path, bytes) }
-func (systemDisk) rename(from, to string) error            { return os.Rename(from, to) }
+func (systemDisk) rename(from, to string) error            { return renameFile(from, to) }
 func (systemDisk) syncDir(path string) error               { return syncDir(path) }
 
 // remove frees the blocks of the file in the background, which is the slow part.
 func (systemDisk) remove(path string) error {
-	if file, err := os.Open(path); err == nil {
+	if file, err := openMovable(path, os.O_RDONLY); err == nil {
 		defer func() { go file.Close() }()
 	}
 	return os.Remove(path)
@@ -188,14 +187,7 @@ func removeLeftovers(options *config.Config) {
 
 // removeLeftover deletes a file unless its writer is alive.
 func removeLeftover(path string, writer int) {
-	if writer == os.Getpid() {
-		return
-	}
-	process, err := os.FindProcess(writer)
-	if err == nil {
-		err = process.Signal(syscall.Signal(0)) // checks whether the process exists
-	}
-	if errors.Is(err, os.ErrProcessDone) {
+	if writer != os.Getpid() && hasEnded(writer) {
 		os.Remove(path)
 	}
 }

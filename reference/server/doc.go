@@ -12,7 +12,7 @@
 //	memory_linux.go    memory for keys, outside the Go heap
 //	disk.go            the file system; memorydisk.go simulates one that fails
 //	virtual.go         a node on that disk, with the time and the network of a simulator
-//	nodesfile.go       nodes.conf: locked, replaced atomically
+//	nodesfile*.go      nodes.conf: locked, replaced atomically
 //	dumpfile.go        dump.rdb: written in the background, replaced atomically
 //	appendfile.go      the append-only file: written before replies are sent, fsynced in the background
 //	pager.go           large files: mapped, and paged out as they are loaded; spool.go: snapshots on their way

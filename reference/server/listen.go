@@ -195,7 +195,7 @@ func listenOne(network, addr string, backlog int) (net.Listener, error) {
 	lc.SetMultipathTCP(false) // Go's default is true, but such connections lack TCP options that clients set
 	l, err := lc.Listen(context.Background(), network, addr)
 	if err != nil {
-		return nil, err
+		return nil, listenError(err)
 	}
 	return l, setBacklog(l, backlog)
 }

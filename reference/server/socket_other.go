@@ -3,22 +3,30 @@
 package server
 
 import (
+	"errors"
 	"net"
-	"os"
 	"syscall"
 )
-
-// lockFile does nothing without flock: two nodes in one folder are not prevented.
-func lockFile(*os.File) error { return nil }
-
-func unlockFile(*os.File) error { return nil }
-
-func createFile(path string) (*os.File, error) {
-	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o644)
-}
-
-func renameFile(from, to string) error { return os.Rename(from, to) }
 
 func controlSocket(syscall.RawConn, string) error { return nil }
 
 func setBacklog(net.Listener, int) error { return nil }
+
+// winsockErrors maps Windows' numbers to the constants of package syscall, which no call returns there.
+var winsockErrors = map[syscall.Errno]syscall.Errno{
+	10013: syscall.EADDRINUSE, // WSAEACCES: another program, or the system, has the port for itself
+	10043: syscall.EPROTONOSUPPORT,
+	10047: syscall.EAFNOSUPPORT,
+	10048: syscall.EADDRINUSE,
+	10049: syscall.EADDRNOTAVAIL,
+}
+
+// listenError returns the error of a failed listen as other systems have it.
+func listenError(err error) error {
+	var socket *net.OpError
+	var number syscall.Errno
+	if errors.As(err, &socket) && errors.As(err, &number) && winsockErrors[number] != 0 {
+		socket.Err = winsockErrors[number]
+	}
+	return err
+}

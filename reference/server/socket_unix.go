@@ -62,3 +62,6 @@ func setBacklog(l net.Listener, backlog int) error {
 	}
 	return failed
 }
+
+// listenError returns the error of a failed listen, which needs no translation here.
+func listenError(err error) error { return err }
