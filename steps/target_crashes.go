@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/syserr"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
 )
@@ -37,7 +37,7 @@ func (p *probedNode) ask(ctx context.Context, request ...string) (wire.Value, er
 	if ctx.Err() != nil || p.isAlive(ctx) {
 		return reply, err
 	}
-	diedBefore := errors.Is(err, syscall.ECONNREFUSED) && p.previous != nil
+	diedBefore := syserr.Refused(err) && p.previous != nil
 	culprit := request
 	if diedBefore {
 		culprit = p.previous

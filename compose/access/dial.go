@@ -9,8 +9,9 @@ import (
 	"io"
 	"net"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/clusterspec/clusterspec/internal/syserr"
 )
 
 // A server that speaks plain text may wait forever for the end of a line during a TLS handshake.
@@ -91,7 +92,7 @@ func (a Access) Explain(ctx context.Context, addr string, err error) error {
 func (a Access) diagnose(ctx context.Context, addr string, err error) string {
 	if a.TLS == nil {
 		// A TLS server closes a plain connection or sends an alert, neither of which is a reply.
-		if !isTimeout(err) && !errors.Is(err, syscall.ECONNREFUSED) && speaksTLS(ctx, addr) {
+		if !isTimeout(err) && !syserr.Refused(err) && speaksTLS(ctx, addr) {
 			return fmt.Sprintf("%s speaks TLS, not plain text: add --tls (and --cacert FILE), or use rediss://", addr)
 		}
 		return ""
@@ -103,7 +104,7 @@ func (a Access) diagnose(ctx context.Context, addr string, err error) string {
 		invalid   x509.CertificateInvalidError
 	)
 	alert := alertIn(err)
-	if alert == "" && (errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.EOF)) {
+	if alert == "" && (syserr.Reset(err) || errors.Is(err, io.EOF)) {
 		alert = a.alertOf(ctx, addr) // the reset that followed our data discarded the alert
 	}
 	switch {

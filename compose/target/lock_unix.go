@@ -3,6 +3,7 @@
 package target
 
 import (
+	"errors"
 	"os"
 	"syscall"
 )
@@ -11,3 +12,6 @@ import (
 func tryLock(file *os.File) bool {
 	return syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil
 }
+
+// removeLock removes the file while it is locked. Whoever opened it before notices by isCurrent and starts over.
+func removeLock(file *os.File) error { return errors.Join(os.Remove(file.Name()), file.Close()) }

@@ -7,8 +7,11 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"sync"
+
+	"github.com/clusterspec/clusterspec/internal/syserr"
 )
 
 // Client ports are chosen so that the bus port is valid, no client port is another one's bus port, and both are below
@@ -65,8 +68,7 @@ func (p *Port) Release() error {
 	if p.lock == nil {
 		return nil
 	}
-	// The file is removed while locked. Whoever opened it before notices by isCurrent and starts over.
-	err := errors.Join(os.Remove(p.lock.Name()), p.lock.Close())
+	err := removeLock(p.lock)
 	p.lock = nil
 	if p.other != nil {
 		err = errors.Join(err, p.other.Release())
@@ -90,7 +92,7 @@ func PortDir() string { return portDir() }
 
 var portDir = sync.OnceValue(func() string {
 	const name = "clusterspec-ports"
-	if shared := filepath.Join("/tmp", name); makeShared(shared) == nil {
+	if shared := filepath.Join("/tmp", name); runtime.GOOS != "windows" && makeShared(shared) == nil {
 		return shared
 	}
 	return filepath.Join(os.TempDir(), name)
@@ -127,8 +129,8 @@ func lockPort(number int) (*Port, error) {
 		return nil, fmt.Errorf("making the folder of port locks: %w", err)
 	}
 	file, err := os.OpenFile(filepath.Join(PortDir(), strconv.Itoa(number)), os.O_RDWR|os.O_CREATE, 0o600)
-	if errors.Is(err, os.ErrPermission) {
-		return nil, errTaken // another user's file
+	if errors.Is(err, os.ErrPermission) || syserr.FileInUse(err) {
+		return nil, errTaken // another user's file, or one that is being removed
 	}
 	if err != nil {
 		return nil, fmt.Errorf("locking port %d: %w", number, err)

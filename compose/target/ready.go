@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/syserr"
 )
 
 // Time limits while a node starts.
@@ -96,7 +96,7 @@ func Ask(ctx context.Context, addr string, args ...string) (wire.Value, error) {
 // Unanswered adds advice to the error of a request that got no reply although the server answers PING. Early versions
 // of a server often ignore unknown commands. It returns other errors unchanged.
 func Unanswered(err error) error {
-	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || TimedOut(err) {
+	if errors.Is(err, io.EOF) || syserr.Reset(err) || TimedOut(err) {
 		return fmt.Errorf(
 			"%w; the server answers PING, but must answer every command, and unknown ones with an error such as "+
 				"\"-ERR unknown command\"", err)

@@ -14,8 +14,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/internal/syserr"
 	"github.com/clusterspec/clusterspec/reference"
 )
 
@@ -275,9 +277,15 @@ func (n *Node) NodesConf() (string, error) {
 // WriteNodesConf implements target.ConfWriter.
 func (n *Node) WriteNodesConf(text string) error { return n.WriteFile(nodesConf(), []byte(text)) }
 
-// ReadFile implements target.FileEditor.
+// ReadFile implements target.FileEditor. On Windows it waits while the node is replacing the file.
 func (n *Node) ReadFile(name string) ([]byte, error) {
-	return os.ReadFile(filepath.Join(n.inner.Dir(), name))
+	const patience, interval = 2 * time.Second, time.Millisecond
+	for deadline := time.Now().Add(patience); ; time.Sleep(interval) {
+		content, err := os.ReadFile(filepath.Join(n.inner.Dir(), name))
+		if !syserr.FileInUse(err) || time.Now().After(deadline) {
+			return content, err
+		}
+	}
 }
 
 // WriteFile implements target.FileEditor.

@@ -9,13 +9,13 @@ import (
 	"regexp"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/secure"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/syserr"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
@@ -107,7 +107,7 @@ func (m *Member) AskWithin(ctx context.Context, limit time.Duration, args ...str
 
 // isClosedByServer reports whether the server has closed the connection.
 func isClosedByServer(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+	return errors.Is(err, io.EOF) || syserr.Reset(err)
 }
 
 func (m *Member) askOnce(ctx context.Context, args []string) (wire.Value, error) {

@@ -8,7 +8,6 @@ import (
 	"net"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
@@ -16,6 +15,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
+	"github.com/clusterspec/clusterspec/internal/syserr"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
@@ -225,7 +225,7 @@ func (t *topic) serves(m *cluster.Member, shown *tls.Config) (bool, string) {
 	way.TLS = shown
 	reply, err := target.Ask(access.With(t.Ctx, way), m.Addr(), "PING")
 	if err != nil {
-		return errors.Is(err, syscall.ECONNREFUSED), err.Error()
+		return syserr.Refused(err), err.Error()
 	}
 	return reply.Text == "PONG", reply.String()
 }
@@ -236,7 +236,7 @@ func (t *topic) answersPeer(m *cluster.Member, shown *tls.Config) (bool, string)
 	defer cancel()
 	conn, err := access.Access{TLS: shown}.Dial(ctx, m.BusAddr())
 	if err != nil {
-		return errors.Is(err, syscall.ECONNREFUSED), err.Error()
+		return syserr.Refused(err), err.Error()
 	}
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(cluster.ClientLimit))
