@@ -106,8 +106,8 @@ func (c *Console) result(e Event) {
 	fmt.Fprintln(c.out, line)
 }
 
-// End prints the summary: unexpected results, counts, targets, the location of the report, and how to rerun what
-// failed. dir is the folder of the report, or empty if none was written.
+// End prints the summary: unexpected results, counts, targets, what this machine lacks, the location of the report, and
+// how to rerun what failed. dir is the folder of the report, or empty if none was written.
 func (c *Console) End(r *Report, dir string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -118,12 +118,10 @@ func (c *Console) End(r *Report, dir string) {
 	c.counts(&b, r)
 	c.targets(&b, r)
 	c.ladder(&b, r)
+	c.leftOut(&b, r)
 	b.WriteString("\n")
 	if noise := r.StalledWords(); noise != "" {
 		fmt.Fprintf(&b, "noise   %s\n", noise)
-	}
-	if note := r.UnequippedWords(); note != "" {
-		fmt.Fprintf(&b, "note    %s\n", text.OneLine(note, 0))
 	}
 	if dir != "" {
 		fmt.Fprintf(&b, "report  %s\n", filepath.Join(dir, FileHTML))
@@ -311,7 +309,7 @@ func (c *Console) targets(b *strings.Builder, r *Report) {
 		}
 	}
 	for _, t := range r.Targets {
-		if !t.Joined {
+		if !t.Joined && !isLeftOut(t) {
 			state, _ := t.Absence()
 			fmt.Fprintf(b, "  %s  %s%s\n", state, text.OneLine(t.Name, 0),
 				text.After(" · ", text.OneLine(text.FirstLine(t.Reason), 0)))

@@ -45,14 +45,17 @@ func NewDisks(dirs []string) (*Disks, error) {
 	}
 	d := &Disks{keeper, hold}
 	if _, err := bufio.NewReader(said).ReadString('\n'); err != nil {
-		return nil, noDisks(errors.Join(errors.New(strings.TrimSpace(complaints.String())), d.Close()))
+		ended := d.Close() // only then are the complaints complete
+		return nil, noDisks(errors.Join(errors.New(strings.TrimSpace(complaints.String())), ended))
 	}
 	return d, nil
 }
 
 func noDisks(err error) error {
 	return &Unavailable{Reason: fmt.Sprintf(
-		"cannot mount a small disk for a node in a user namespace: %v", err)}
+		"cannot mount a small disk for a node in a user namespace (%s); install unshare (util-linux) and run outside "+
+			"of a container or chroot; on Ubuntu: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0",
+		strings.ReplaceAll(err.Error(), "\n", ", "))}
 }
 
 // Path is the path of a folder's disk from outside the namespace.

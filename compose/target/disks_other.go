@@ -7,7 +7,8 @@ type Disks struct{}
 
 // NewDisks returns an *Unavailable error.
 func NewDisks([]string) (*Disks, error) {
-	return nil, &Unavailable{Reason: "mounting a small disk for a node requires Linux namespaces"}
+	return nil, &Unavailable{
+		Reason: "mounting a small disk for a node requires Linux namespaces; use Linux, or a docker: target"}
 }
 
 // Path returns dir.

@@ -52,7 +52,7 @@ func (r *Report) UnequippedWords() string {
 	if len(cases) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s did not run on any target: this machine has no %s", text.Plural(len(cases), "case"),
+	return fmt.Sprintf("%s did not run on every target: this machine lacks %s", text.Plural(len(cases), "case"),
 		text.List(missing))
 }
 

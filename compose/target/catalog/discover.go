@@ -28,7 +28,16 @@ type Found struct {
 // Discover returns the targets for a run without --target: always the reference, redis-server if it is on the PATH, and
 // a container if a Docker engine answers. Unavailable ones are included, with the reason.
 func Discover(ctx context.Context, env target.Env) []Found {
-	return []Found{probe(ctx, "reference", env), probe(ctx, "redis-server", env), discoverImage(ctx, env)}
+	return []Found{probe(ctx, "reference", env), discoverServer(ctx, env), discoverImage(ctx, env)}
+}
+
+// discoverServer looks for the installed redis-server.
+func discoverServer(ctx context.Context, env target.Env) Found {
+	found := probe(ctx, "redis-server", env)
+	if found.Unavailable != "" {
+		found.Unavailable += "; Debian has it in redis-server, Homebrew in redis"
+	}
+	return found
 }
 
 // discoverImage prefers DefaultImage to the installed redis-server.

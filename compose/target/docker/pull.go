@@ -33,7 +33,8 @@ func (e *engine) imageOrPull(ctx context.Context, name string, limit time.Durati
 	defer reports.Stop()
 	if err := e.pull(ctx, source, limit, reports.C); err != nil {
 		return nil, &target.Unavailable{Reason: fmt.Sprintf(
-			"image %s is not on this machine and could not be pulled: %v", source, err)}
+			"image %s is not on this machine and could not be pulled (%v); get it with docker pull or docker load",
+			source, err)}
 	}
 	i, err := e.inspect(ctx, source)
 	if i == nil && err == nil {

@@ -22,4 +22,4 @@ func (c *child) Pause() error     { return errNoPause }
 func (c *child) Resume() error    { return errNoPause }
 func (c *child) Paused() bool     { return false }
 
-var errNoPause = &target.Unavailable{Reason: "processes cannot be paused on Windows"}
+var errNoPause = &target.Unavailable{Reason: "processes cannot be paused on Windows; use WSL, or a docker: target"}
