@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 
@@ -61,17 +62,17 @@ func checkedAtStart(context.Context, target.Node) string { return "" }
 type startupCheck struct {
 	topology  target.Topology
 	abilities []string
-	secured   bool                                      // the node speaks TLS and has a password
-	lacks     func(context.Context, target.Node) string // what a started node lacks, or ""; nil: nothing
+	secured   bool                                     // the node speaks TLS and has a password
+	try       func(context.Context, target.Node) error // uses the ability on the started node; nil: starting is enough
 }
 
 func startupChecks() []startupCheck {
 	return []startupCheck{
 		{topology: target.Topology{Neighbours: true}, abilities: []string{"puppet", "outsider", "proxy"}},
-		{topology: target.Topology{OwnDisks: true}, abilities: []string{"full-disk"}},
+		{topology: target.Topology{OwnDisks: true}, abilities: []string{"full-disk"}, try: tryFullDisk},
 		{topology: target.Topology{BusElsewhere: true}, abilities: []string{"bus-port"}},
 		{topology: target.Topology{Options: cluster.AppendOnly}, abilities: []string{"append-only"},
-			lacks: appendOnlyMissing},
+			try: tryAppendOnly},
 		{secured: true, abilities: []string{"tls"}},
 	}
 }
@@ -90,24 +91,26 @@ func (t startupCheck) start(ctx context.Context, of target.Target) error {
 	if err != nil {
 		return err
 	}
-	if t.lacks != nil {
-		if reason := t.lacks(ctx, cluster.Nodes()[0]); reason != "" {
-			err = errors.New(reason)
-		}
+	if t.try != nil {
+		err = t.try(ctx, cluster.Nodes()[0])
 	}
 	return errors.Join(err, cluster.Close())
 }
 
-// missingAtStart runs all startupChecks and returns the missing abilities with the reason. The target has started a
-// plain node before, so a failure here is due to the special requirement.
-func missingAtStart(ctx context.Context, t target.Target, options map[string]string) map[string]string {
-	all := startupChecks()
+// missingAtStart runs the startupChecks for the needed abilities, and returns the missing ones with the reason. The
+// target has started a plain node before, so a failure here is due to the special requirement.
+func missingAtStart(
+	ctx context.Context, t target.Target, options map[string]string, needed map[string]bool,
+) map[string]string {
+	all := slices.DeleteFunc(startupChecks(), func(check startupCheck) bool {
+		return !slices.ContainsFunc(check.abilities, func(name string) bool { return needed[name] })
+	})
 	errs := make([]error, len(all))
 	var trying sync.WaitGroup
-	for i, try := range all {
-		try.topology.Nodes, try.topology.Options = 1, cluster.MergeOptions(options, try.topology.Options)
+	for i, check := range all {
+		check.topology.Nodes, check.topology.Options = 1, cluster.MergeOptions(options, check.topology.Options)
 		trying.Go(func() {
-			errs[i] = try.start(ctx, t)
+			errs[i] = check.start(ctx, t)
 		})
 	}
 	trying.Wait()
@@ -162,12 +165,45 @@ func configMissing(ctx context.Context, n target.Node) string {
 	return ""
 }
 
-func appendOnlyMissing(ctx context.Context, n target.Node) string {
+func tryAppendOnly(ctx context.Context, n target.Node) error {
 	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "appendonly")
 	if value, known := reply.Get("appendonly"); err != nil || !known || value.Text != "yes" {
-		return "the node was started with appendonly yes, and has no append-only file"
+		return errors.New("the node was started with appendonly yes, and has no append-only file")
 	}
-	return ""
+	return nil
+}
+
+// tryFullDisk fills the disk of a node and frees it again. Other errors than a lack are left to the scenarios, which
+// report them.
+func tryFullDisk(ctx context.Context, n target.Node) error {
+	filler, can := n.(target.DiskFiller)
+	if !can {
+		return nil
+	}
+	err := filler.FillDisk(ctx)
+	if err == nil {
+		return filler.FreeDisk(ctx)
+	}
+	if unavailable := (*target.Unavailable)(nil); errors.As(err, &unavailable) {
+		return unavailable
+	}
+	return nil
+}
+
+// tryPause pauses a node and resumes it, and says why this machine cannot, or "". Other errors of pausing are left to
+// the scenarios, which report them.
+func tryPause(ctx context.Context, n target.Node) (reason string, err error) {
+	pauser, can := n.(target.Pauser)
+	if !can {
+		return "", nil
+	}
+	if err = pauser.Pause(ctx); err == nil {
+		return "", pauser.Resume(ctx)
+	}
+	if unavailable := (*target.Unavailable)(nil); errors.As(err, &unavailable) {
+		return unavailable.Reason, nil
+	}
+	return "", nil
 }
 
 // debugMissing checks that the server has DEBUG and allows it. It does not send DEBUG, since others may use the server.
@@ -211,10 +247,15 @@ func configFileMissing(ctx context.Context, n target.Node) string {
 }
 
 // missingInTarget returns the missing abilities that are due to the target, not to this machine.
-func missingInTarget(missing map[string]string) map[string]string {
-	own := maps.Clone(missing)
-	maps.DeleteFunc(own, func(name, _ string) bool { return reports.OfMachine(name) })
+func (c *candidate) missingInTarget() map[string]string {
+	own := maps.Clone(c.missing)
+	maps.DeleteFunc(own, func(name, _ string) bool { return c.isOfMachine(name) })
 	return own
+}
+
+// isOfMachine reports whether it is due to this machine if the target lacks an ability.
+func (c *candidate) isOfMachine(ability string) bool {
+	return reports.OfMachine(ability) || ability == "pause" && c.pauseRefused
 }
 
 // Abilities that a release introduced. Their absence in an older server is not a fault.

@@ -30,6 +30,7 @@ type candidate struct {
 	profile         *catalogue.Profile // its server's differences; nil: none are known
 	level           string             // the Redis version it is compatible with, for @since: tags, or ""
 	missing         map[string]string  // abilities it lacks, with the reason
+	pauseRefused    bool               // its nodes can be paused, but not on this machine
 	missingCommands map[string]string  // missing commands, with its replies
 	crashes         []string           // on commands that were probed
 	static          bool               // its nodes get their topology when they start
@@ -106,15 +107,13 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	if c.missing, err = missingAbilities(ctx, probed); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(p.chosen, func(s *catalogue.Scenario) bool {
-		return s.Shape.Demands != (catalogue.Demands{}) && c.missingCommandFor(s) == ""
-	}) {
-		maps.Copy(c.missing, missingAtStart(ctx, c.target, options))
+	if err := c.tryAbilities(ctx, node, options, c.neededAbilities(p.chosen, o)); err != nil {
+		return err
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	c.report.Lacks = missingInTarget(c.missing)
+	c.report.Lacks = c.missingInTarget()
 	if c.nodeTimeout = o.nodeTimeout(c.report.Kind); !c.exists || !o.Destructive {
 		c.nodeTimeout = cluster.NodeTimeoutOf(ctx, node, c.nodeTimeout)
 	}
@@ -125,6 +124,35 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 		return nil // it cannot say which server it is
 	}
 	return c.describe(ctx, node, o.Profile, p.profiles)
+}
+
+// neededAbilities returns the abilities that the chosen scenarios need, if the target has their commands.
+func (c *candidate) neededAbilities(chosen catalogue.Catalogue, o *Options) map[string]bool {
+	needed := map[string]bool{"proxy": o.Watch}
+	for _, s := range chosen {
+		if c.missingCommandFor(s) != "" {
+			continue
+		}
+		for _, need := range s.Needs {
+			needed[need] = true
+		}
+	}
+	return needed
+}
+
+// tryAbilities tries the needed abilities that only show in use, and notes those that are missing.
+func (c *candidate) tryAbilities(
+	ctx context.Context, node target.Node, options map[string]string, needed map[string]bool,
+) error {
+	maps.Copy(c.missing, missingAtStart(ctx, c.target, options, needed))
+	if !needed["pause"] || c.exists {
+		return nil
+	}
+	reason, err := tryPause(ctx, node)
+	if reason != "" {
+		c.missing["pause"], c.pauseRefused = reason, true
+	}
+	return err
 }
 
 // describe reads the target's server and version and chooses its profile. A profile that the user names takes

@@ -78,7 +78,7 @@ func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 		if reason == cmp.Or(c.missing[need], missingLibrary(need)) {
 			of := reports.LackTarget
 			// nodes that the harness did not start cannot get its disks
-			if reports.OfMachine(need) && !(c.exists && need == "full-disk") {
+			if c.isOfMachine(need) && !(c.exists && need == "full-disk") {
 				of = reports.LackMachine
 			}
 			return &reports.Lack{Of: of, Name: need}

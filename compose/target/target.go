@@ -118,7 +118,8 @@ type EndedError struct {
 
 func (e *EndedError) Error() string { return "the " + e.What + " has ended: " + e.How }
 
-// Pauser can freeze the node: its connections stay open, but nothing answers.
+// Pauser can freeze the node: its connections stay open, but nothing answers. The error of Pause is an *Unavailable if
+// this machine cannot do that.
 type Pauser interface {
 	Pause(ctx context.Context) error
 	Resume(ctx context.Context) error
@@ -130,7 +131,8 @@ type Wiper interface {
 	Wipe(ctx context.Context) error
 }
 
-// DiskFiller can fill the disk of a node that has its own, and free it again. The node may be up or down.
+// DiskFiller can fill the disk of a node that has its own, and free it again. The node may be up or down. The error
+// of FillDisk is an *Unavailable if this machine does not limit the disk.
 type DiskFiller interface {
 	FillDisk(ctx context.Context) error
 	FreeDisk(ctx context.Context) error

@@ -31,9 +31,10 @@ const (
 
 // engine is a connection to the Docker engine.
 type engine struct {
-	provider *testcontainers.DockerProvider
-	client   client.APIClient
-	isStuck  atomic.Bool // a request exceeded requestLimit
+	provider  *testcontainers.DockerProvider
+	client    client.APIClient
+	isStuck   atomic.Bool // a request exceeded requestLimit
+	hasPaused atomic.Bool // it has paused a container
 }
 
 func init() { quickly.Done() }
@@ -74,7 +75,9 @@ func connect(ctx context.Context) (*engine, error) {
 }
 
 func noEngine(err error) error {
-	return &target.Unavailable{Reason: fmt.Sprintf("no Docker engine answers: %v", err)}
+	cause, _, _ := strings.Cut(err.Error(), "\n") // the other lines are about further places where it has looked
+	return &target.Unavailable{Reason: fmt.Sprintf(
+		"no Docker engine answers (%s); start Docker or Podman, and let this user use its socket", cause)}
 }
 
 // check pings the engine and makes sure that it publishes ports on this machine.

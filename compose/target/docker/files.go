@@ -150,6 +150,9 @@ func (n *Node) Wipe(ctx context.Context) error {
 	return n.put(ctx, &tar.Header{Name: n.dir(), Mode: everybodysFile}, nil)
 }
 
+var errUnlimitedDisk = &target.Unavailable{Reason: "a node's disk does not get full: the container engine ignores " +
+	"the size of anonymous volumes, as Podman does; use Docker"}
+
 // FillDisk implements target.DiskFiller.
 func (n *Node) FillDisk(ctx context.Context) error {
 	if !n.cluster.ownDisks {
@@ -160,7 +163,7 @@ func (n *Node) FillDisk(ctx context.Context) error {
 	err := n.putFile(ctx, target.FillerFile, target.Filler())
 	switch {
 	case err == nil:
-		return fmt.Errorf("the disk of node %s accepted more data than its size", n.name)
+		return errUnlimitedDisk
 	case strings.Contains(err.Error(), "no space left on device"):
 		return nil // what fitted stays
 	}

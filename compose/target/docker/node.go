@@ -116,12 +116,25 @@ func (n *Node) Pause(ctx context.Context) error {
 		})
 		if err == nil {
 			n.isFrozen = true
+			n.cluster.engine.hasPaused.Store(true)
 			return nil
 		}
 		if ctx.Err() != nil || !strings.Contains(err.Error(), "unable to freeze") {
-			return fmt.Errorf("pausing node %s: %w", n.name, err)
+			return n.pauseError(ctx, err)
 		}
 	}
+}
+
+// pauseError is an *target.Unavailable if the engine refuses to pause a running container, and has never paused one.
+func (n *Node) pauseError(ctx context.Context, err error) error {
+	e := n.cluster.engine
+	if ctx.Err() != nil || n.isDown() || e.hasPaused.Load() || e.isStuck.Load() || errdefs.IsConflict(err) ||
+		client.IsErrConnectionFailed(err) {
+		return fmt.Errorf("pausing node %s: %w", n.name, err)
+	}
+	return &target.Unavailable{Reason: fmt.Sprintf(
+		"the container engine cannot pause a container (%v); a rootless engine needs cgroup v2 and systemd for that",
+		err)}
 }
 
 // Resume implements target.Pauser.

@@ -4,12 +4,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/moby/moby/client"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 )
@@ -20,7 +17,7 @@ const pulledImage = "127.0.0.1:1/some:1"
 func pullingEngine(t *testing.T, lines <-chan string) *engine {
 	t.Helper()
 	t.Setenv("DOCKER_AUTH_CONFIG", "{}")
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return standIn(t, func(w http.ResponseWriter, r *http.Request) {
 		io.Copy(io.Discard, r.Body)
 		for {
 			w.(http.Flusher).Flush()
@@ -34,14 +31,7 @@ func pullingEngine(t *testing.T, lines <-chan string) *engine {
 				return
 			}
 		}
-	}))
-	t.Cleanup(server.Close)
-	c, err := client.New(client.WithHost("tcp://"+server.Listener.Addr().String()), client.WithAPIVersion("1.44"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { c.Close() })
-	return &engine{client: c}
+	})
 }
 
 func TestPullShowsProgress(t *testing.T) {

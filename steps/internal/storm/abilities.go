@@ -20,7 +20,7 @@ type Player interface {
 
 // Sample is a feature that needs what histories need, for examining a target.
 const Sample = `Feature: What a storm needs
-  @needs:proxy @needs:append-only
+  @needs:proxy @needs:append-only @needs:pause
   Scenario: A cluster with replicas
     Given a cluster of 3 primaries with 1 replica each
     Then every node reports cluster_state "ok"
