@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // What the pages tell people to type is typed here, block by block, each page in an empty folder and on a network of
@@ -133,9 +135,11 @@ set -e
 `
 
 func TestCommandsAsTyped(t *testing.T) {
-	if err := exec.Command("unshare", "--map-root-user", "--net", "ip", "link", "set", "lo", "up").Run(); err != nil {
-		t.Skip("no networks of our own on this machine: ", err)
-	}
+	needs.Program(t, "redis-server")
+	_, err := exec.LookPath("ip")
+	needs.Package("iproute2").Tried(t, err)
+	needs.UserNamespaces.Tried(t,
+		exec.Command("unshare", "--map-root-user", "--net", "ip", "link", "set", "lo", "up").Run())
 	bin := t.TempDir()
 	build := exec.Command("go", "build", "-o", filepath.Join(bin, "clusterspec-itself"), "..")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as everywhere else, so that nothing is compiled anew for it

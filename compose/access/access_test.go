@@ -19,6 +19,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 func TestParse(t *testing.T) {
@@ -171,6 +172,7 @@ func TestFlags(t *testing.T) {
 // start starts redis-server with further options, and waits until it answers over a.
 func start(t *testing.T, a access.Access, options string) (context.Context, string) {
 	t.Helper()
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server --cluster-enabled yes --save '' --dir {dir} "+options)
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +181,7 @@ func start(t *testing.T, a access.Access, options string) (context.Context, stri
 	t.Cleanup(cancel)
 	c, err := server.Start(ctx, target.Topology{Nodes: 1})
 	if err != nil {
-		t.Fatal("this test needs redis-server with TLS on PATH: ", err)
+		t.Fatal("starting redis-server, which has to support TLS: ", err)
 	}
 	t.Cleanup(func() { c.Close() })
 	return t.Context(), c.Nodes()[0].Addr()

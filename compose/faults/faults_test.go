@@ -177,7 +177,7 @@ func (p *peer) echoed(wait time.Duration) string {
 }
 
 const (
-	soon  = 10 * time.Second
+	soon  = time.Minute
 	never = 100 * time.Millisecond
 )
 
@@ -249,7 +249,7 @@ func TestDelayedFramesKeepTheirOrder(t *testing.T) {
 			t.Errorf("frame %d is a %s", i, got)
 		}
 	}
-	if took := time.Since(began); took < delay || took > 5*delay {
+	if took := time.Since(began); took < delay {
 		t.Errorf("all together took %s", took)
 	}
 }

@@ -49,7 +49,7 @@ func (n *node) next(wait time.Duration) *bus.Frame {
 }
 
 const (
-	soon  = 5 * time.Second
+	soon  = time.Minute
 	never = 100 * time.Millisecond
 )
 

@@ -2,6 +2,7 @@ package target
 
 import (
 	"errors"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -22,7 +23,9 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 		os.Stdout.WriteString(strconv.Itoa(port.Number) + "\n")
-		select {}
+		io.Copy(io.Discard, os.Stdin)
+		port.Release()
+		return
 	}
 	os.Exit(m.Run())
 }
@@ -102,6 +105,9 @@ func TestReserveRefusesWhatIsTaken(t *testing.T) {
 func TestReservationEndsWithProcess(t *testing.T) {
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), asHolder+"=1")
+	if _, err := cmd.StdinPipe(); err != nil { // it lives as long as this is open
+		t.Fatal(err)
+	}
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

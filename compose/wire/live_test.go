@@ -14,11 +14,13 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // startServer starts real nodes, whose replies the parsers have to read.
 func startServer(t *testing.T, nodes int) []*wire.Conn {
 	t.Helper()
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +31,7 @@ func startServer(t *testing.T, nodes int) []*wire.Conn {
 		"cluster-node-timeout": "2000", "repl-diskless-sync-delay": "0",
 	}})
 	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
+		t.Fatal(err)
 	}
 	t.Cleanup(func() { cluster.Close() })
 	var conns []*wire.Conn
@@ -206,7 +208,7 @@ func nodes(t *testing.T, c *wire.Conn) []wire.NodeLine {
 
 func await(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	const limit, pollInterval = 20 * time.Second, 20 * time.Millisecond
+	const limit, pollInterval = time.Minute, 20 * time.Millisecond
 	for deadline := time.Now().Add(limit); !holds(); time.Sleep(pollInterval) {
 		if time.Now().After(deadline) {
 			t.Fatalf("not within %v: %s", limit, what)

@@ -21,6 +21,8 @@ var (
 	Browser = Thing{"a browser", "install Chromium or Chrome; .ci/install does"}
 	Engine  = Thing{"a container engine", "install Docker or Podman, and let this user use its socket"}
 
+	AbleEngine = Thing{"an engine that pauses containers and limits volumes", "use Docker, with its daemon run by root"}
+
 	UserNamespaces = Thing{"user namespaces",
 		"use Linux, outside of a container or chroot; on Ubuntu: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"}
 )

@@ -58,9 +58,15 @@ func TestParseRefuses(t *testing.T) {
 	}
 }
 
+// withoutRegistry sends pulls to a port of this machine where nothing listens.
+func withoutRegistry(t *testing.T) target.Env {
+	t.Setenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX", "127.0.0.1:1/")
+	return target.Env{PullTimeout: 5 * time.Second}
+}
+
 // Discover finds three targets on any machine. Each either starts or has a reason why not.
 func TestDiscover(t *testing.T) {
-	found := Discover(t.Context(), target.Env{PullTimeout: 5 * time.Second})
+	found := Discover(t.Context(), withoutRegistry(t))
 	if len(found) != 3 || found[0].Spec != "reference" || found[1].Spec != "redis-server" ||
 		!strings.HasPrefix(found[2].Spec, "docker:") {
 		t.Fatalf("found %+v", found)
@@ -87,7 +93,7 @@ func TestDiscover(t *testing.T) {
 // Without redis-server its entry says what is missing, and docker:packed cannot replace the image.
 func TestDiscoverWithoutPrograms(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	found := Discover(t.Context(), target.Env{PullTimeout: 5 * time.Second})
+	found := Discover(t.Context(), withoutRegistry(t))
 	if found[0].Unavailable != "" {
 		t.Errorf("the reference is unavailable: %s", found[0].Unavailable)
 	}

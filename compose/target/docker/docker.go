@@ -25,6 +25,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
@@ -47,7 +48,8 @@ type Target struct {
 	host             *host
 	anchor           anchor
 	sharedContainers sharedContainers
-	publish          bool // use published ports even if the host's network would work; for tests
+	publish          bool          // use published ports even if the host's network would work; for tests
+	hostLimit        time.Duration // replaces hostLimit unless it is 0; for tests
 }
 
 // New makes the target of an image. The part of spec after "docker:" is its name, and any number of NAME=VALUE.

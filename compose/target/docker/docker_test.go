@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"os"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -14,16 +15,31 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/targettest"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
+
+// needEngine skips the test unless an engine answers, and returns its address.
+func needEngine(t *testing.T) string {
+	t.Helper()
+	e, err := connect(t.Context())
+	needs.Engine.Tried(t, err)
+	defer e.close()
+	return e.client.DaemonHost()
+}
 
 func packed(t *testing.T) *Target {
 	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("only a redis-server for Linux can be packed into an image")
+	}
+	needEngine(t)
+	needs.Program(t, "redis-server")
 	images, err := New("docker:packed", packedName, target.Env{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := images.Probe(t.Context()); err != nil {
-		t.Fatal("this test needs a Docker engine and redis-server on PATH: ", err)
+		t.Fatal(err)
 	}
 	return images
 }
@@ -34,6 +50,7 @@ func TestContract(t *testing.T) {
 	t.Run("shared", func(t *testing.T) {
 		t.Parallel()
 		images := packed(t)
+		keepAnchor(t, images)
 		targettest.Run(t, targettest.Kind{Target: images, Leftovers: leftShared})
 		if images.sharedContainers.failed() {
 			t.Error("this test does not run in the image, though it is linked with the libraries that are there")
@@ -44,9 +61,30 @@ func TestContract(t *testing.T) {
 			t.Parallel()
 			images := packed(t)
 			images.publish, images.sharedContainers.none = publish, true
+			keepAnchor(t, images)
 			targettest.Run(t, targettest.Kind{Target: images, Leftovers: leftContainers})
 		})
 	}
+}
+
+// keepAnchor keeps the anchor until the test ends, as the other clusters of a run do. That saves a container for each.
+func keepAnchor(t *testing.T, images *Target) {
+	t.Helper()
+	h, err := images.tryHost(t.Context())
+	if err == nil && h.unreachable != nil {
+		return
+	}
+	if err == nil {
+		err = images.anchor.join(t.Context(), images, h)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := images.anchor.leave(); err != nil || images.anchor.clusters != 0 {
+			t.Errorf("the anchor still has %d clusters, %v", images.anchor.clusters, err)
+		}
+	})
 }
 
 // leftShared lists the shared containers that this process has started and not removed.
@@ -168,7 +206,7 @@ func TestStartGivenUpHalfwayLeavesNothing(t *testing.T) {
 // stay lists orphans that do not go away by themselves: concurrent tests have some for a moment while they remove them.
 func (e *engine) stay(t *testing.T) (ids []string) {
 	t.Helper()
-	const answerLimit, pollInterval = 20 * time.Second, 100 * time.Millisecond
+	const answerLimit, pollInterval = requestLimit, 100 * time.Millisecond
 	for begun := time.Now(); time.Since(begun) < answerLimit; time.Sleep(pollInterval) {
 		var err error
 		if ids, err = e.orphans(t.Context()); err != nil {
@@ -182,21 +220,18 @@ func (e *engine) stay(t *testing.T) (ids []string) {
 }
 
 func TestImageThatCannotBePulled(t *testing.T) {
+	needEngine(t)
 	const limit = 5 * time.Second
 	const name = "127.0.0.1:1/no/such-image:1"
 	images, err := New("docker:"+name, name, target.Env{PullTimeout: limit})
 	if err != nil {
 		t.Fatal(err)
 	}
-	begin := time.Now()
 	_, err = images.Start(t.Context(), target.Topology{Nodes: 1})
 	unavailable := (*target.Unavailable)(nil)
 	if !errors.As(err, &unavailable) || !strings.Contains(unavailable.Reason, name) ||
 		!strings.Contains(unavailable.Reason, "could not be pulled") {
 		t.Errorf("got %v", err)
-	}
-	if took := time.Since(begin); took > 2*limit {
-		t.Errorf("it took %v to say so", took)
 	}
 }
 

@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,7 +42,7 @@ func (t *Target) tryHost(ctx context.Context) (*host, error) {
 	if err := t.prepare(ctx); err != nil || t.host != nil {
 		return t.host, err
 	}
-	h := &host{answerLimit: hostLimit, sharesFiles: true}
+	h := &host{answerLimit: cmp.Or(t.hostLimit, hostLimit), sharesFiles: true}
 	err := t.probeHost(ctx, h)
 	if err != nil && !errors.Is(err, errSilent) {
 		h.sharesFiles = false // the engine has no such folder, or the container may not write to it

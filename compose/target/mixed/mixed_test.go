@@ -13,17 +13,16 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/embedded"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/target/targettest"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // kinds are the reference and redis-server.
 func kinds(t *testing.T) (reference, redis target.Target) {
 	t.Helper()
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
-	}
-	if err := server.Probe(t.Context()); err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
 	}
 	return embedded.New(), server
 }

@@ -8,11 +8,13 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // A node runs in its own folder, but a script is found by its relative path. A program that needs the user's folder
 // gets it.
 func TestNodesRunInTheirOwnFolders(t *testing.T) {
+	needs.Program(t, "redis-server")
 	home := t.TempDir()
 	t.Chdir(home)
 	for name, text := range map[string]string{
@@ -70,6 +72,7 @@ func TestAbsolutePaths(t *testing.T) {
 
 // A program can be given all nodes before any of them runs.
 func TestTopologyPlaceholders(t *testing.T) {
+	needs.Program(t, "redis-server")
 	line := `sh -c "echo {nodes} {slots} > {dir}/told; cat {topology.txt} >> {dir}/told; exec redis-server --port {port} --save ''"`
 	server, err := New("exec:"+line, line)
 	if err != nil {

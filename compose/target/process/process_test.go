@@ -14,22 +14,23 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/targettest"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 func TestContract(t *testing.T) {
+	needs.Program(t, "redis-server")
 	server, err := New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
-	}
-	if err := server.Probe(t.Context()); err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
 	}
 	targettest.Run(t, targettest.Kind{Target: server, Leftovers: leftProcesses})
 }
 
 // leftProcesses lists the running processes in the process groups of a cluster, without zombies.
 func leftProcesses(t *testing.T, c target.Cluster) (left []string) {
-	running, err := exec.Command("ps", "-e", "-o", "pgid=,stat=,args=").Output()
+	ps, err := exec.LookPath("ps")
+	needs.Package("procps").Tried(t, err)
+	running, err := exec.Command(ps, "-e", "-o", "pgid=,stat=,args=").Output()
 	if err != nil {
 		t.Fatal("listing processes: ", err)
 	}
@@ -48,6 +49,7 @@ func leftProcesses(t *testing.T, c target.Cluster) (left []string) {
 const script = `exec:sh -c "redis-server --port {port} --cluster-port {busport} --dir {dir} --cluster-enabled yes --bind 127.0.0.1 --save '' --loglevel verbose; echo over"`
 
 func TestCustomCommand(t *testing.T) {
+	needs.Program(t, "redis-server")
 	server, err := New(script, strings.TrimPrefix(script, "exec:"))
 	if err != nil {
 		t.Fatal(err)
@@ -78,6 +80,7 @@ func TestCustomCommand(t *testing.T) {
 }
 
 func TestConfFile(t *testing.T) {
+	needs.Program(t, "redis-server")
 	server, err := New("exec:redis-server {conf}", "redis-server {conf}")
 	if err != nil {
 		t.Fatal(err)
@@ -95,6 +98,7 @@ func TestConfFile(t *testing.T) {
 }
 
 func TestOptionRefusedIsUnavailable(t *testing.T) {
+	needs.Program(t, "redis-server")
 	line := "redis-server --port {port} --dir {dir} --cluster-enabled yes --save ''"
 	server, err := New("exec:"+line, line)
 	if err != nil {
@@ -108,30 +112,36 @@ func TestOptionRefusedIsUnavailable(t *testing.T) {
 }
 
 func TestStartFailures(t *testing.T) {
+	picky := filepath.Join(t.TempDir(), "picky.sh")
+	if err := os.WriteFile(picky, []byte(`echo "unrecognized option $1"; exit 1`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	asleep := filepath.Join(t.TempDir(), "asleep")
 	for name, test := range map[string]struct {
 		line string
 		want []string
 	}{
 		"ends at once": {"sh -c 'echo bad option {port}; exit 3'",
 			[]string{"node A", "exit status 3", "bad option"}},
-		"other options": {"sha256sum",
+		"other options": {"sh " + picky,
 			[]string{"If your program takes other options, use placeholders", "unrecognized option"}},
 		"asks a password": {"redis-server {options} --requirepass secret", []string{"asks for a password"}},
-		"never answers": {"sh -c 'echo sleeping at {port}; sleep 60'",
+		"never answers": {"sh -c 'echo sleeping at {port}; touch " + asleep + "; sleep 600'",
 			[]string{"no PONG from 127.0.0.1:", "sleeping at"}},
 		"option not read": {"redis-server {options} --nonsense 1", []string{"nonsense", "exit status"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if strings.HasPrefix(test.line, "redis-server") {
+				needs.Program(t, "redis-server")
+			}
 			server, err := New("exec:"+test.line, test.line)
 			if err != nil {
 				t.Fatal(err)
 			}
-			limit := 20 * time.Second // for the other errors, on a busy machine too
+			ctx := t.Context()
 			if name == "never answers" {
-				limit = time.Second
+				ctx = untilExists(ctx, asleep)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), limit)
-			defer cancel()
 			dir := filepath.Join(t.TempDir(), "scratch")
 			_, err = server.Start(ctx, target.Topology{Nodes: 1, Dir: dir})
 			for _, part := range test.want {
@@ -144,6 +154,20 @@ func TestStartFailures(t *testing.T) {
 			}
 		})
 	}
+}
+
+// untilExists returns a context whose time is over once a file exists.
+func untilExists(ctx context.Context, file string) context.Context {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		defer cancel(context.DeadlineExceeded)
+		for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			if _, err := os.Stat(file); err == nil {
+				return
+			}
+		}
+	}()
+	return ctx
 }
 
 func TestMissingProgram(t *testing.T) {
@@ -160,10 +184,7 @@ func TestMissingProgram(t *testing.T) {
 
 // A fork of Redis has another name, and forbids DEBUG by default as well.
 func TestDebugIsAllowedUnderAnotherName(t *testing.T) {
-	server, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
-	}
+	server := needs.Program(t, "redis-server")
 	program := filepath.Join(t.TempDir(), "fork")
 	if err := os.Symlink(server, program); err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // Variables that make the test binary do something other than run tests.
@@ -59,7 +60,7 @@ func TestPauseStopsEveryThread(t *testing.T) {
 	t.Setenv(asServer, "1")
 	t.Run("alone", func(t *testing.T) { testPause(t, os.Args[0]+" {port}") })
 	t.Run("in another group", func(t *testing.T) {
-		testPause(t, "setsid --fork --wait "+os.Args[0]+" {port}")
+		testPause(t, needs.Program(t, "setsid")+" --fork --wait "+os.Args[0]+" {port}")
 	})
 }
 
@@ -124,6 +125,7 @@ func harness(dir string) {
 }
 
 func TestNodesDieWithTheHarness(t *testing.T) {
+	needs.Program(t, "redis-server")
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), asHarness+"="+t.TempDir())
 	cmd.Stderr = os.Stderr
@@ -149,7 +151,7 @@ func TestNodesDieWithTheHarness(t *testing.T) {
 	}
 	cmd.Wait()
 	for _, addr := range addresses {
-		const limit = 10 * time.Second
+		const limit = time.Minute
 		for deadline := time.Now().Add(limit); ; time.Sleep(time.Millisecond) {
 			if _, err := target.Ask(t.Context(), addr, "PING"); err != nil {
 				break

@@ -11,11 +11,13 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // startOther starts the cluster to be found.
 func startOther(t *testing.T, nodes int) (context.Context, target.Cluster) {
 	t.Helper()
+	needs.Program(t, "redis-server")
 	server, err := process.New("redis-server", "redis-server")
 	if err != nil {
 		t.Fatal(err)
@@ -24,7 +26,7 @@ func startOther(t *testing.T, nodes int) (context.Context, target.Cluster) {
 	t.Cleanup(cancel)
 	c, err := server.Start(ctx, target.Topology{Nodes: nodes})
 	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
+		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
 	return ctx, c

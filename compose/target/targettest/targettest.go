@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -16,6 +15,8 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
+	"github.com/clusterspec/clusterspec/internal/needs"
+	"github.com/clusterspec/clusterspec/internal/syserr"
 )
 
 // Kind is a kind of target to be tested.
@@ -25,7 +26,8 @@ type Kind struct {
 	Leftovers func(t *testing.T, c target.Cluster) []string
 }
 
-// Run checks the contract of package target. It starts several clusters, some of them concurrently.
+// Run checks the contract of package target. It starts several clusters, some of them concurrently. It skips the
+// checks for which this machine cannot pause a node or fill a disk.
 func Run(t *testing.T, kind Kind) {
 	t.Run("nodes are fresh and reachable", kind.testFresh)
 	t.Run("options reach the nodes", kind.testOptions)
@@ -46,7 +48,7 @@ func Run(t *testing.T, kind Kind) {
 // Time limits far above what is needed: they only end a test that hangs.
 const (
 	testLimit    = 2 * time.Minute
-	answerLimit  = 10 * time.Second
+	answerLimit  = time.Minute
 	silenceLimit = 300 * time.Millisecond
 	pollInterval = 20 * time.Millisecond
 )
@@ -145,7 +147,7 @@ func (k Kind) testStop(t *testing.T) {
 func (k Kind) testRestartRunning(t *testing.T) {
 	ctx, c := k.start(t, target.Topology{Nodes: 1})
 	n := c.Nodes()[0]
-	check(t, ability[target.Pauser](t, n).Pause(ctx)) // a paused node can be killed as well
+	k.checkOrSkip(t, ability[target.Pauser](t, n).Pause(ctx)) // a paused node can be killed as well
 	check(t, ability[target.Restarter](t, n).Restart(ctx))
 	wantReply(t, ctx, n, wire.Value{Kind: wire.Simple, Text: "PONG"}, "PING")
 }
@@ -156,7 +158,7 @@ func (k Kind) testPause(t *testing.T) {
 	conn, err := wire.Dial(ctx, frozen.Addr())
 	check(t, err)
 	defer conn.Close()
-	check(t, ability[target.Pauser](t, frozen).Pause(ctx))
+	k.checkOrSkip(t, ability[target.Pauser](t, frozen).Pause(ctx))
 	check(t, conn.Send("PING"))
 	short, cancel := context.WithTimeout(ctx, silenceLimit)
 	defer cancel()
@@ -212,7 +214,7 @@ func (k Kind) testFront(t *testing.T) {
 func (k Kind) testDisk(t *testing.T) {
 	ctx, c := k.start(t, target.Topology{Nodes: 2, OwnDisks: true})
 	full, other := c.Nodes()[0], c.Nodes()[1]
-	check(t, ability[target.DiskFiller](t, full).FillDisk(ctx))
+	k.checkOrSkip(t, ability[target.DiskFiller](t, full).FillDisk(ctx))
 	if reply := do(t, ctx, full, "SAVE"); !reply.IsError() {
 		t.Errorf("SAVE with a full disk was answered by %s", reply)
 	}
@@ -234,7 +236,7 @@ func (k Kind) testDisk(t *testing.T) {
 func (k Kind) testClose(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "scratch")
 	ctx, c := k.start(t, target.Topology{Nodes: 3, Dir: dir})
-	check(t, ability[target.Pauser](t, c.Nodes()[0]).Pause(ctx))
+	k.checkOrSkip(t, ability[target.Pauser](t, c.Nodes()[0]).Pause(ctx))
 	check(t, ability[target.Killer](t, c.Nodes()[1]).Kill(ctx))
 	if len(k.Leftovers(t, c)) == 0 {
 		t.Fatal("nothing to be left over even before Close: the test looks in the wrong place")
@@ -308,9 +310,10 @@ func (k Kind) start(t *testing.T, topology target.Topology) (context.Context, ta
 	ctx, cancel := context.WithTimeout(t.Context(), testLimit)
 	t.Cleanup(cancel)
 	c, err := k.Target.Start(ctx, topology)
-	if err != nil {
-		t.Fatal(err)
+	if topology.OwnDisks {
+		k.checkOrSkip(t, err)
 	}
+	check(t, err)
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {
 			t.Error(err)
@@ -332,6 +335,19 @@ func ability[A any](t *testing.T, n target.Node) A {
 	return a
 }
 
+// checkOrSkip takes the result of pausing a node or of using a small disk, which not every machine can.
+func (k Kind) checkOrSkip(t *testing.T, err error) {
+	t.Helper()
+	if unavailable := (*target.Unavailable)(nil); errors.As(err, &unavailable) {
+		lacking := needs.UserNamespaces
+		if k.Target.Kind() == "docker" {
+			lacking = needs.AbleEngine
+		}
+		lacking.Tried(t, err)
+	}
+	check(t, err)
+}
+
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -347,7 +363,7 @@ func wantRefused(t *testing.T, n target.Node) {
 		if !closesAtOnce(conn) {
 			t.Errorf("node %s is down and %s takes connections", n.Name(), n.Addr())
 		}
-	} else if !errors.Is(err, syscall.ECONNREFUSED) {
+	} else if !syserr.Refused(err) {
 		t.Errorf("node %s is down; dialing it says %v, refusal expected", n.Name(), err)
 	}
 }
