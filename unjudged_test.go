@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -72,9 +73,7 @@ func closedPort(t *testing.T) string {
 // Whatever command is given a server that it can say nothing of: none ends with 0 or tells of a good end. steps/cli has
 // the same for the commands that start a server, with more ways to fail.
 func TestNoCommandIsGoodWithoutAServer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: every command waits for a server that never answers")
-	}
+	needs.Time(t)
 	ways := map[string]string{
 		"nobody listens there": closedPort(t),
 		"it is no RESP":        say(t, "HTTP/1.1 400 Bad Request\r\n\r\n"),

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // tools are the programs of a CI runner besides Go: no redis-cli, no client libraries, no containers.
@@ -182,9 +184,7 @@ const userTarget = "exec:./my-server --port {port} --dir {dir} --node-timeout {t
 // On a machine that only has Go, the action succeeds for a correct server and fails for a defective one. It keeps the
 // report in both cases, and does not affect later steps.
 func TestAction(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds the whole program")
-	}
+	needs.Time(t)
 	program := buildReference(t)
 	m := newMachine(t, serverScript(program, ""))
 	inputs := map[string]string{"target": userTarget, "report": "build/reports/cluster",
@@ -226,9 +226,7 @@ func TestAction(t *testing.T) {
 
 // The GitLab job in the manual does the same. It installs this checkout.
 func TestGitLabJob(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds the whole program")
-	}
+	needs.Time(t)
 	page, err := os.ReadFile("../docs/testing-your-server.md")
 	if err != nil {
 		t.Fatal(err)

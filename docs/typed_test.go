@@ -137,11 +137,12 @@ set -e
 func TestCommandsAsTyped(t *testing.T) {
 	needs.Program(t, "redis-server")
 	needs.Program(t, "redis-cli")
-	needs.UserNamespaces.Tried(t, exec.Command("unshare", "--map-root-user", "--net", "true").Run())
-	needs.Package("iproute2").Tried(t,
+	_, err := exec.LookPath("ip")
+	needs.Package("iproute2").Tried(t, err)
+	needs.UserNamespaces.Tried(t,
 		exec.Command("unshare", "--map-root-user", "--net", "ip", "link", "set", "lo", "up").Run())
 	bin := t.TempDir()
-	build := exec.Command("go", "build", "-o", filepath.Join(bin, "clusterspec-itself"), "..")
+	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", filepath.Join(bin, "clusterspec-itself"), "..")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as everywhere else, so that nothing is compiled anew for it
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -149,6 +150,9 @@ func TestCommandsAsTyped(t *testing.T) {
 	writeProgram(t, filepath.Join(bin, "clusterspec"), slow)
 	for page, before := range typedPages {
 		t.Run(page, func(t *testing.T) {
+			if page != "../README.md" && page != "getting-started.md" {
+				needs.Time(t)
+			}
 			t.Parallel()
 			dir := t.TempDir()
 			writeProgram(t, filepath.Join(dir, "my-server"), myServer)

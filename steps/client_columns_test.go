@@ -12,6 +12,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/minimal"
 )
@@ -31,6 +32,7 @@ func runClients(t *testing.T, o Options) *reports.Report {
 }
 
 func TestMinimalClientPassesAll(t *testing.T) {
+	needs.Time(t)
 	report := runClients(t, Options{Clients: []string{"minimal"}, Parallel: 8})
 	for _, x := range report.Results {
 		if x.Verdict != reports.Pass && (x.Lacking == nil || x.Lacking.Of != reports.LackMachine) {
@@ -43,6 +45,7 @@ func TestMinimalClientPassesAll(t *testing.T) {
 }
 
 func TestEveryErrorOfTheMinimalClientIsCaught(t *testing.T) {
+	needs.Time(t)
 	results := map[string]chan reports.Result{}
 	places := make(chan struct{}, 8) // they mostly wait
 	for defect, id := range minimal.Defects {

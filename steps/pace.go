@@ -43,7 +43,8 @@ func (o *Options) nodeTimeout(kind string) time.Duration {
 	return DefaultNodeTimeout
 }
 
-// concurrency returns the limits for a kind of target. Targets that run side by side share the cores.
+// concurrency returns the limits for a kind of target. Targets that run side by side share the least. Each may reach
+// the most, as far as the processors have time left, since some end long before others.
 func (o *Options) concurrency(kind string) concurrency {
 	if o.Parallel != 0 {
 		return concurrency{o.Parallel, o.Parallel}
@@ -52,10 +53,10 @@ func (o *Options) concurrency(kind string) concurrency {
 	if kind == embeddedKind {
 		perCore = embeddedPerCore
 	}
-	share := func(perCore int) int {
-		return max(atLeast, min(perCore*runtime.NumCPU(), mostParallel)/(max(1, len(o.Targets))*max(1, len(o.Clients))))
+	share := func(perCore, among int) int {
+		return max(atLeast, min(perCore*runtime.NumCPU(), mostParallel)/(max(1, among)*max(1, len(o.Clients))))
 	}
-	return concurrency{share(perCore.least), share(perCore.most)}
+	return concurrency{share(perCore.least, len(o.Targets)), share(perCore.most, 1)}
 }
 
 // formingTimeouts is how many node timeouts a cluster may take to form, and formingFloor the least time it gets.

@@ -23,6 +23,7 @@ import (
 // by the ACL of a user. Scenarios with restricted commands are unsupported, with the service's own error as the reason.
 // All others must pass, also if the nodes announce host names or no host.
 func TestManagedServices(t *testing.T) {
+	needs.Time(t)
 	needs.Program(t, "redis-server")
 	restricted := "bgrewriteaof bgsave config debug migrate module psync replicaof save shutdown slaveof sync"
 	rules := "on >customers ~* &* +@all -acl|setuser -acl|deluser -cluster|addslots -cluster|delslots " +

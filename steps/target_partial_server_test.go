@@ -15,6 +15,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
@@ -135,6 +136,7 @@ func (n *partialNode) answer(args []string) string {
 
 // TestEachCommandMakesMorePass adds one command after another, each of which must make more scenarios pass.
 func TestEachCommandMakesMorePass(t *testing.T) {
+	needs.Time(t)
 	all := []string{"PING", "SET", "GET", "ECHO", "CLUSTER KEYSLOT", "CLUSTER MYID"}
 	before := 0
 	for _, count := range []int{1, 3, 4, 5, 6} {

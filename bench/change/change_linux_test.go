@@ -13,6 +13,7 @@ import (
 // A real cluster goes through all changes. The outage of the killed primary's slots must be found, and all requests
 // counted.
 func TestMeasure(t *testing.T) {
+	needs.Time(t)
 	needs.Program(t, "redis-server")
 	o := DefaultOptions()
 	o.Targets, o.Steady, o.NodeTimeout, o.RatePerSecond = []string{"redis-server"}, time.Second, time.Second, 500

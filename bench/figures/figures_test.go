@@ -15,6 +15,7 @@ import (
 
 // Every figure is measured on a real server and has a plausible value.
 func TestAllFigures(t *testing.T) {
+	needs.Time(t)
 	needs.Program(t, "redis-server")
 	for _, g := range []group{redirection, migrations, queriesAt(6), work, applications, serverTimes[0], slotMoves,
 		readsDuringMove} {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports/browsertest"
 )
 
@@ -68,6 +69,7 @@ func TestPageHasEvidence(t *testing.T) {
 
 // TestPageOnPhone expects that nothing is wider than the screen, and that the search finds requirements.
 func TestPageOnPhone(t *testing.T) {
+	needs.Time(t)
 	b := browsertest.Find(t)
 	address := b.Save(pageText(t))
 	page := b.Open(address, browsertest.Phone)

@@ -1,5 +1,5 @@
-// Package needs skips tests for which this machine lacks something. `make test` ends with a summary of what was
-// missing, and .ci/run fails if anything was.
+// Package needs skips tests for which this machine lacks something, or that take long. `make test` ends with a summary
+// of what was skipped, and .ci/run fails if anything was missing.
 package needs
 
 import (
@@ -7,8 +7,11 @@ import (
 	"testing"
 )
 
-// Attribute is the key under which a skipped test tells `go test -json` what is missing, as "name: remedy".
-const Attribute = "missing"
+// The attributes with which a skipped test tells `go test -json` why.
+const (
+	Missing = "missing" // its value is "name: remedy"
+	Long    = "long"
+)
 
 // Thing is something that not every machine has.
 type Thing struct {
@@ -21,6 +24,8 @@ var (
 	Browser = Thing{"a browser", "install Chromium or Chrome; .ci/install does"}
 	Engine  = Thing{"a container engine", "install Docker or Podman, and let this user use its socket"}
 
+	AbleEngine = Thing{"an engine that pauses containers and limits volumes", "use Docker, with its daemon run by root"}
+
 	UserNamespaces = Thing{"user namespaces",
 		"use Linux, outside of a container or chroot; on Ubuntu: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"}
 )
@@ -32,7 +37,7 @@ func Package(name string) Thing { return Thing{name, "install it; .ci/install do
 func (x Thing) Tried(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
-		t.Attr(Attribute, x.Name+": "+x.Remedy)
+		t.Attr(Missing, x.Name+": "+x.Remedy)
 		t.Skipf("this test needs %s (%v): %s", x.Name, err, x.Remedy)
 	}
 }
@@ -43,4 +48,13 @@ func Program(t testing.TB, name string) string {
 	path, err := exec.LookPath(name)
 	Package(name).Tried(t, err)
 	return path
+}
+
+// Time skips a long test under `go test -short`.
+func Time(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Attr(Long, "true")
+		t.Skip("this test takes long")
+	}
 }

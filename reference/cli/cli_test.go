@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		}
 		defer os.RemoveAll(dir)
 		binary = filepath.Join(dir, "clusterspec")
-		build := exec.Command("go", "build", "-o", binary, "../..")
+		build := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../..")
 		build.Env = append(os.Environ(), "CGO_ENABLED=0") // as everywhere else, so that nothing is compiled anew for it
 		if out, err := build.CombinedOutput(); err != nil {
 			panic(fmt.Sprintf("building clusterspec: %v\n%s", err, out))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
@@ -16,6 +17,7 @@ import (
 // TestServerKilledDuringMigration kills one end of a migration, which restarts with its files. Its open slots are still
 // open, and no acknowledged write is lost.
 func TestServerKilledDuringMigration(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	for end, name := range []string{"source", "target"} {
 		t.Run(name, func(t *testing.T) {
@@ -137,6 +139,7 @@ func startEmpty(t *testing.T, server *oracle.Server) {
 // TestRemoveServerWhileLoading removes a primary that gave its last slot away: it has become a replica of the new owner
 // and is loading keys. It must leave the cluster, not stay behind as a replica that nobody knows of.
 func TestRemoveServerWhileLoading(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	cluster := startCluster(t, 3, 0, "--loading-process-events-interval-bytes", "1024", "--repl-diskless-sync-delay",
 		"0")

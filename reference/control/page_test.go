@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports/browsertest"
 )
 
@@ -60,6 +61,7 @@ func TestPageInABrowser(t *testing.T) {
 
 // TestPageChangesNodes takes a shard through its life, as TestCtlChangesNodes does.
 func TestPageChangesNodes(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	browser := browsertest.Find(t)
 	old, spare := startCluster(t, 1, 0, quick...)[0], startNodes(t, 2, quick...)

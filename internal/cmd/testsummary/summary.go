@@ -23,6 +23,7 @@ type test struct {
 	pkg, name string
 	output    []string
 	missing   string
+	isLong    bool
 }
 
 // summary prints a line for each package and the output of the tests that fail, as `go test` does, and counts.
@@ -30,10 +31,10 @@ type summary struct {
 	out     io.Writer
 	running []*test
 
-	passed, skipped int
-	failed          []string
-	missing         map[string]int // skipped tests, by what they need
-	otherSkips      []string
+	passed, skipped, long int
+	failed                []string
+	missing               map[string]int // skipped tests, by what they need
+	otherSkips            []string
 }
 
 func newSummary(out io.Writer) *summary { return &summary{out: out, missing: map[string]int{}} }
@@ -62,9 +63,10 @@ func (s *summary) take(e event) {
 			t.output = append(t.output, e.Output)
 		}
 	case "attr":
-		if e.Key == needs.Attribute {
+		if e.Key == needs.Missing {
 			t.missing = e.Value
 		}
+		t.isLong = t.isLong || e.Key == needs.Long
 	case "pass", "fail", "skip":
 		s.running = slices.DeleteFunc(s.running, func(other *test) bool { return other == t })
 		if t.name == "" {
@@ -93,6 +95,9 @@ func (s *summary) endTest(t *test, result string) {
 	case t.missing != "":
 		s.skipped++
 		s.missing[t.missing]++
+	case t.isLong:
+		s.skipped++
+		s.long++
 	default:
 		s.skipped++
 		reason := slices.DeleteFunc(t.output, func(line string) bool { return strings.Contains(line, "--- SKIP") })
@@ -129,6 +134,9 @@ func (s *summary) print() {
 	var missing []string
 	for _, thing := range slices.Sorted(maps.Keys(s.missing)) {
 		missing = append(missing, fmt.Sprintf("%s (%d skipped)", thing, s.missing[thing]))
+	}
+	if s.long > 0 {
+		fmt.Fprintf(s.out, "\nSkipped, since they take long: %d tests, which `make test-all` runs\n", s.long)
 	}
 	s.list("Skipped, since they do not apply here:", s.otherSkips)
 	s.list("Skipped, since this machine lacks:", missing)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 	"github.com/clusterspec/clusterspec/reference/oracle"
@@ -23,6 +24,7 @@ import (
 //
 // The servers are the redis-server on PATH, so a link of that name tests another one.
 func TestEveryStepOnRealServers(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	t.Run("key by key", func(t *testing.T) { everyStep(t, 1_000_000) })
 	commands := oracle.Start(t).Must("COMMAND LIST FILTERBY PATTERN cluster|migrat*")

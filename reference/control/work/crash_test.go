@@ -236,6 +236,9 @@ func TestEveryCrashPoint(t *testing.T) {
 
 // everyStep does a run for each step, or for every stride-th one.
 func everyStep(t *testing.T, c crashCase, interruption interruption, stride int) {
+	if testing.Short() {
+		stride *= 5
+	}
 	k := 1
 	for ; interrupted(t, c, interruption, k, ""); k += stride {
 	}
