@@ -2,6 +2,7 @@
 
 GO      ?= go
 RACE    ?=
+SHORT   ?= -short
 TARGETS ?=
 OUT     ?= reports/out
 
@@ -12,16 +13,23 @@ $(error there is no go on your PATH, or it is too old: install Go 1.26 or newer 
 endif
 endif
 
+# The same flags everywhere, so that each package is compiled once. Only the race detector needs cgo.
+export CGO_ENABLED := $(if $(RACE),1,0)
+export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
+
 .PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers bench-smoke benchcmp speed test test-all pages dist race cover lint histories storm soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
-CONCURRENT = . $(NODES) ./internal/faultapi ./steps/... ./compose/... ./bench/... ./reports/...
+CONCURRENT = . ./reference ./reference/server ./reference/cli ./reference/control/... ./internal/faultapi ./steps/... ./compose/... ./bench/... ./reports/...
 
-# Packages whose tests start whole nodes of the reference.
-NODES = ./reference ./reference/server ./reference/cli
+# The slowest packages start first, so that no processor is idle at the end. Their tests mostly wait, so several run at a time.
+SLOW = ./steps/check ./steps/cli ./steps ./reference/control ./reference/control/server ./reference/server ./conformance ./docs
 
-# The slowest packages start first, so that no processor is idle at the end. Their tests mostly wait, so four run at a time.
-SLOW = ./steps/cli ./steps ./conformance ./docs
+# `make cover` tests these.
+PROTOCOL = slot|bus|nodesconf|cluster|migration|replication|sim
+
+# `make lint` runs go vet. Results are not cached, since Go does not see which servers the machine has.
+TEST = $(GO) run ./internal/cmd/testsummary $(GO) test -json -count=1 -vet=off -timeout 60m
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sort | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
@@ -76,17 +84,20 @@ bench-smoke: ## check the gates of bench/gates.yaml in two minutes; fails only f
 benchcmp: ## compare micro-benchmarks of the reference with another revision: make benchcmp BASE=main
 	.ci/benchcmp "$(BASE)"
 
-test: cover ## run all tests, and check the coverage of the protocol; installs what they need (RACE=-race: with the race detector)
-	$(if $(RACE),CGO_ENABLED=1) $(GO) test -timeout 30m -p 4 $(RACE) $(SLOW) $(NODES) $$($(GO) list ./... | grep -v /clusterspec/reference)
+test: cover ## run the tests but the long ones, and check the coverage of the protocol; skips what the machine lacks (RACE=-race: with the race detector)
+	$(TEST) -p 5 $(SHORT) $(RACE) $(SLOW) $$($(GO) list ./... | grep -vE '/reference/($(PROTOCOL))$$')
 
 test-all: export CLUSTERSPEC_EXHAUSTIVE = 1
-test-all: test ## the same, with every step where `make test` tries a sample of them
+test-all: SHORT =
+test-all: test ## the same with the long ones, and with every case where `make test` tries a sample
 
-race: tools ## run the tests of packages with goroutines under the race detector
-	CGO_ENABLED=1 $(GO) test -timeout 30m -race $(CONCURRENT)
+race: export CGO_ENABLED = 1
+race: SHORT =
+race: tools ## run the tests of packages with goroutines under the race detector (PACKAGES=./bench/...: only these)
+	$(TEST) -p 4 $(SHORT) -race $(or $(PACKAGES),$(CONCURRENT))
 
 cover: tools ## run the protocol's tests, which need a coverage of 95 % (PACKAGES=./reference/...: show other packages too)
-	NODES="$(NODES)" .ci/cover coverage.out $(PACKAGES)
+	CGO_ENABLED=0 .ci/cover coverage.out $(PACKAGES)
 
 lint: ## run gofmt, go vet, staticcheck, go mod tidy, and the linters of the drivers' languages
 	.ci/lint-drivers
@@ -134,7 +145,7 @@ control-image: linux ## build the container image clusterspec/control, for compo
 	docker build --tag clusterspec/control --file compose/control.Dockerfile bin/control-image
 
 tools:
-	@.ci/install
+	@.ci/install --if-allowed
 
 clean: ## remove binaries and reports
 	rm -rf bin $(OUT) coverage.out

@@ -20,6 +20,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference"
 	"github.com/clusterspec/clusterspec/reference/cli"
 	"github.com/clusterspec/clusterspec/reference/ports"
@@ -35,7 +36,7 @@ func TestMain(m *testing.M) {
 		}
 		defer os.RemoveAll(dir)
 		binary = filepath.Join(dir, "clusterspec")
-		build := exec.Command("go", "build", "-o", binary, "../..")
+		build := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../..")
 		build.Env = append(os.Environ(), "CGO_ENABLED=0") // as everywhere else, so that nothing is compiled anew for it
 		if out, err := build.CombinedOutput(); err != nil {
 			panic(fmt.Sprintf("building clusterspec: %v\n%s", err, out))
@@ -335,6 +336,7 @@ func redisCliErr(args ...string) (string, error) {
 
 func redisCli(t *testing.T, args ...string) string {
 	t.Helper()
+	needs.Program(t, "redis-cli")
 	out, err := redisCliErr(args...)
 	if err != nil {
 		t.Fatalf("redis-cli %s: %v\n%s", strings.Join(args, " "), err, out)

@@ -10,11 +10,14 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // TestLeaderLostUnderLoad kills the leading controller while a thousand slots move and an application writes. Another
 // one continues, and no write is lost.
 func TestLeaderLostUnderLoad(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 	t.Run("killed", func(t *testing.T) { loseLeader(t, (*controller).kill, (*controller).start) })
 	t.Run("standing still until another has done its work", func(t *testing.T) {

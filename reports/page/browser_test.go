@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports/browsertest"
 	"github.com/clusterspec/clusterspec/reports/sample"
 )
@@ -167,6 +168,7 @@ func TestPageFitsPhone(t *testing.T) {
 
 // TestPageContrast: all visible text has the contrast that WCAG requires for small text, in light and dark mode.
 func TestPageContrast(t *testing.T) {
+	needs.Time(t)
 	b := browsertest.Find(t)
 	address := b.Save(htmlOf(t, sample.Report()))
 	for _, dark := range []bool{false, true} {
@@ -205,6 +207,7 @@ const contrastScript = `
 
 // TestPageCharts: arrows are within the lanes of their chart, and agree with the text next to them.
 func TestPageCharts(t *testing.T) {
+	needs.Time(t)
 	b := browsertest.Find(t)
 	page := b.Save(htmlOf(t, sample.Report()))
 	said := onPhone(b, []string{page + "#case=redirect/moved/3", page + "#case=failover/automatic/1"}, `
@@ -224,6 +227,7 @@ func TestPageCharts(t *testing.T) {
 
 // TestPageViews: the views can be opened by link, key and address, with and without scripts.
 func TestPageViews(t *testing.T) {
+	needs.Time(t)
 	b := browsertest.Find(t)
 	text := htmlOf(t, sample.Report())
 	said := probe(b, text, "#view=ladder&area=redirect", `
@@ -253,6 +257,7 @@ func TestPageViews(t *testing.T) {
 // TestPageColours compares pixels in light and dark mode. With -screenshots it keeps the pictures, also those of a
 // phone.
 func TestPageColours(t *testing.T) {
+	needs.Time(t)
 	b := browsertest.Find(t)
 	page := b.Save(htmlOf(t, sample.Report()))
 	b.ExpectScheme(page)

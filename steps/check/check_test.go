@@ -150,8 +150,13 @@ func replicaStories(t *testing.T) {
 			byHand: func() { c.must(c.node(5).Resume(c.ctx)) }},
 		// https://github.com/redis/redis/issues/11534
 		story{name: "the backlog holds a moment of the writes, and has no room to grow", want: "backlog-short",
-			says:   "could evict keys",
-			cause:  func() { set("repl-backlog-size", "16384")(); set("maxmemory", "30mb")(); write() },
+			says: "could evict keys",
+			cause: func() {
+				c.uptime = "30"
+				set("repl-backlog-size", "16384")()
+				set("maxmemory", "30mb")()
+				write()
+			},
 			byHand: func() { c.accept("backlog-short") }, restore: set("maxmemory", "0")},
 		story{name: "replicas have little room", want: "replica-buffer", typed: true,
 			cause: func() {

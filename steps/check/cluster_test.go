@@ -67,6 +67,8 @@ type testCluster struct {
 	options Options // of every check
 	before  func()  // is called before each check, if set
 	values  map[place]string
+	// uptime, if set, replaces that of the nodes, so that their average rate of writes does not depend on this machine.
+	uptime string
 }
 
 // place is a key in a database.
@@ -231,7 +233,16 @@ func (c *testCluster) check() (report *Report) {
 		if c.before != nil {
 			c.before()
 		}
-		report, _ = Check(c.ctx, addrs, time.Second, o)
+		if c.uptime == "" {
+			report, _ = Check(c.ctx, addrs, time.Second, o)
+		} else if facts, err := Look(c.ctx, addrs, time.Second); err == nil {
+			for _, node := range facts.Nodes {
+				if node.Info != nil {
+					node.Info["uptime_in_seconds"] = c.uptime
+				}
+			}
+			report = Judge(facts, o)
+		}
 		return report != nil && !strings.Contains(fmt.Sprint(report.Unjudged), "no answer in time")
 	})
 	return report
