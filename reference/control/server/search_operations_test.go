@@ -68,7 +68,7 @@ var operations = []operation{
 		requests: func(s *search) []request {
 			return one("POST", "/cluster/nodes", `{"address": "`+s.spare.address()+`"}`)
 		},
-		done: func(s *search) string { return s.claims(s.spare, "cluster_size:3", "CLUSTER INFO") }},
+		done: func(s *search) string { return s.claims(s.spare, s.second[1].id, "CLUSTER NODES") }},
 	{name: "add a replica",
 		requests: func(s *search) []request {
 			return one("POST", "/cluster/nodes",

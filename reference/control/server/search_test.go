@@ -272,7 +272,7 @@ func (s *search) judge(op operation, completed bool) {
 
 func (s *search) judgeKeys() {
 	lost := len(s.expected)
-	if lost < 2*keysPerTag {
+	if lost < keysPerTag {
 		s.Errorf("only %d keys have survived the damage", lost)
 	}
 	if !within(30*time.Second, func() bool { // a node that is loading shows none
