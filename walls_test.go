@@ -251,3 +251,46 @@ func parseFile(t *testing.T, name string) *ast.File {
 	}
 	return file
 }
+
+// TestNoWayAroundTheRule: in the controller, only nodes.go can talk to a node. What it sends comes from guard.go, which
+// asks the rule first, or only reads.
+func TestNoWayAroundTheRule(t *testing.T) {
+	callers := map[string][]string{ // of the functions that send commands
+		"transmit": {"guard.go read", "guard.go change"}, "sendApart": {"nodes.go transmit"},
+		"sendTo": {"nodes.go transmit", "nodes.go sendApart"}, "Pipeline": {"nodes.go sendTo"},
+		"client":  {"nodes.go sendTo", "nodes.go show", "nodes.go close"},
+		"clients": {"nodes.go client", "nodes.go close"}, "dial": {"nodes.go options", "server.go Run"},
+	}
+	found := map[string]bool{}
+	for _, p := range listPackages(t) {
+		if !within(p.ImportPath, module+"/"+controlPlane) {
+			continue
+		}
+		for _, name := range p.GoFiles {
+			file := parseFile(t, filepath.Join(p.Dir, name))
+			for _, imported := range file.Imports {
+				if strings.Contains(imported.Path.Value, "go-redis") && name != "nodes.go" {
+					t.Errorf("%s/%s imports a Redis client", p.ImportPath, name)
+				}
+			}
+			for _, declaration := range file.Decls {
+				function, ok := declaration.(*ast.FuncDecl)
+				if !ok || file.Name.Name != "server" {
+					continue
+				}
+				ast.Inspect(function, func(n ast.Node) bool {
+					if used, ok := n.(*ast.SelectorExpr); ok && callers[used.Sel.Name] != nil {
+						found[used.Sel.Name] = true
+						if caller := name + " " + function.Name.Name; !slices.Contains(callers[used.Sel.Name], caller) {
+							t.Errorf("%s uses %s: send commands with read or change", caller, used.Sel.Name)
+						}
+					}
+					return true
+				})
+			}
+		}
+	}
+	if len(found) != len(callers) {
+		t.Errorf("only these functions were found: %v", found)
+	}
+}

@@ -16,13 +16,28 @@ import (
 // removal of that controller, two operations and a plan. Its free pages were dropped with bbolt's Compact.
 func TestReleasedJournalOpens(t *testing.T) {
 	t.Parallel()
+	c := openReleased(t, "released-journal.db.gz", "released-answers.json", "op-5067")
+	var members []struct{ ID string }
+	if c.must(http.MethodGet, "/controllers", "", &members); len(members) != 1 {
+		t.Errorf("the controllers are %v", members)
+	}
+}
+
+// TestReleasedWarningsOpen does the same with a journal of commit 00bdcaa0, which has risks and warnings.
+func TestReleasedWarningsOpen(t *testing.T) {
+	t.Parallel()
+	openReleased(t, "released-warnings.db.gz", "released-warnings.json", "op-24")
+}
+
+// openReleased starts a controller with a journal, cancels an operation, and compares the answers with those in a file.
+func openReleased(t *testing.T, journal, answersFile, cancelled string) *controller {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	packed, err := os.Open("testdata/released-journal.db.gz")
+	packed, err := os.Open("testdata/" + journal)
 	check(err)
 	defer packed.Close()
 	unpacked, err := gzip.NewReader(packed)
@@ -31,30 +46,31 @@ func TestReleasedJournalOpens(t *testing.T) {
 	check(err)
 	dir := t.TempDir()
 	check(os.WriteFile(filepath.Join(dir, "journal.db"), file, 0o600))
-	text, err := os.ReadFile("testdata/released-answers.json")
+	text, err := os.ReadFile("testdata/" + answersFile)
 	check(err)
 	var answers map[string][]map[string]any
 	check(json.Unmarshal(text, &answers))
 
 	c := newController(t, forward(t, func() string { return "" }), "--dir", dir)
 	c.launch()
-	c.must(http.MethodPost, "/operations/op-5067/cancel", "", nil) // it takes writes, and has applied the old ones
+	c.must(http.MethodPost, "/operations/"+cancelled+"/cancel", "", nil) // it has applied the old entries then
 	for path, want := range answers {
+		var answer json.RawMessage
+		if c.must(http.MethodGet, path, "", &answer); answer[0] == '{' {
+			answer = json.RawMessage("[" + string(answer) + "]")
+		}
 		var got []map[string]any
-		if c.must(http.MethodGet, path, "", &got); len(got) < len(want) {
+		if check(json.Unmarshal(answer, &got)); len(got) < len(want) {
 			t.Fatalf("%s has %d entries, and had %d", path, len(got), len(want))
 		}
 		for i := range want {
 			for field, value := range want[i] {
-				goesOn := want[i]["state"] == "holding" && field != "id" && field != "moves" && field != "keys_migrated"
+				goesOn := want[i]["id"] == cancelled && field != "id" && field != "moves" && field != "keys_migrated"
 				if !goesOn && !reflect.DeepEqual(got[i][field], value) {
 					t.Errorf("%s, entry %d: %s is %v, and was %v", path, i, field, got[i][field], value)
 				}
 			}
 		}
 	}
-	var members []struct{ ID string }
-	if c.must(http.MethodGet, "/controllers", "", &members); len(members) != 1 {
-		t.Errorf("the controllers are %v", members)
-	}
+	return c
 }

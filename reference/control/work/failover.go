@@ -65,6 +65,11 @@ func (w *worker) askToTakeOver(seen *topology.Cluster, replica *topology.Member,
 	if err := rule.Electable(seen, replica); err != nil && mode != "takeover" {
 		return err
 	}
+	if ofPrimary := seen.Views[replica.Primary]; ofPrimary != nil && mode == "" {
+		if n := ofPrimary.Node(replica.ID); n == nil || n.Primary != replica.Primary { // it would ignore the request
+			return fmt.Errorf("%s does not know yet that %s is its replica", seen.Name(replica.Primary), replica.Address)
+		}
+	}
 	if err := w.catchUp(replica, seen.Node(replica.Primary)); err != nil {
 		return err
 	}

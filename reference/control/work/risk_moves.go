@@ -31,7 +31,7 @@ func (e *examiner) moves() error {
 				continue
 			}
 			if target.Slots.Empty() && source.Slots.Without(e.op.Slots()).Empty() {
-				e.warn("%s has no slots, and gets some of %s: if it was drained to be removed, give it the weight 0",
+				e.warn("%s has no slots, and gets some of %s: if it was drained to be removed, remove it first",
 					target.Address, source.Address)
 			}
 			found, err := e.pair(source, target, slots)

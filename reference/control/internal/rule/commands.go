@@ -88,9 +88,7 @@ func changeOf(command []string) change {
 	}
 	c := change{name: name}
 	switch {
-	case slices.Contains(reading, name), arg(0) == Invalid && name != "RESTORE-ASKING":
-	case name == "RESTORE-ASKING" && arg(1) == Invalid, name == "MIGRATE" && arg(len(args)-2) == "COPY" &&
-		arg(len(args)-1) == "KEYS":
+	case slices.Contains(reading, name), isTried(name, args):
 	case name == "MIGRATE":
 		c.effect, c.other = sends, joinAddress(arg(0), arg(1))
 	case name == "CLUSTER MEET":
@@ -120,6 +118,19 @@ func changeOf(command []string) change {
 		c.effect = unknown
 	}
 	return c
+}
+
+// isTried reports whether a command has an invalid argument, or is a MIGRATE of no keys.
+func isTried(name string, args []string) bool {
+	const beforeKeys = 5 // arguments of MIGRATE
+	switch {
+	case name == "MIGRATE":
+		return len(args) > beforeKeys && slices.Equal(args[beforeKeys:], []string{"COPY", "KEYS"})
+	case name == "RESTORE-ASKING":
+		return len(args) > 1 && args[1] == Invalid
+	}
+	return len(args) > 0 && args[0] == Invalid &&
+		(name == "SHUTDOWN" || name == "CONFIG SET" || strings.HasPrefix(name, "CLUSTER "))
 }
 
 // slotsIn returns the slots of ranges, each given by its first and last.

@@ -94,7 +94,7 @@ func Electable(seen *topology.Cluster, replica *topology.Member) error {
 		if voters++; !primary.Answers {
 			continue
 		}
-		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && !n.IsPrimary() {
+		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && n.Primary == replica.Primary {
 			ready++
 		}
 	}
