@@ -100,7 +100,7 @@ Feature: A controller among people, other tools and nodes that partly fail
       And a cluster client reads every one of the keys back
 
     @id:control/field/7 @must @needs:controller
-    Scenario: Two independent controllers can migrate different slots at the same time
+    Scenario: Two independent controllers take turns, and both complete their migrations
       Given a cluster client writes 300 keys of slots 0-99
       And 1 controller manages the cluster
       When 3 clients write to and read from those slots without pause

@@ -37,6 +37,7 @@ const (
 	standoff              // a majority may be missing
 	move                  // it needs every primary
 	whole                 // it needs or affects every node
+	final                 // it leaves a cluster that does not recover
 )
 
 func (c class) goesWith(other class) bool {
@@ -47,7 +48,7 @@ func (c class) goesWith(other class) bool {
 var allRestart = &kind{name: "all-restart", does: "all nodes restart from their files", class: whole, weight: 1,
 	needs: []string{canRestart, saveOption.String()}, write: (*script).allRestart}
 
-var kinds = []*kind{
+var kinds = append([]*kind{
 	{name: "primary-fails", does: "a primary is killed, stopped, paused or cut off, and a replica has to take over",
 		class: outage, weight: 4, replicas: 1, needs: []string{canKill, canRestart}, write: (*script).primaryFails},
 	{name: "primary-restarts", does: "a primary restarts from its files, after a shutdown or without one",
@@ -93,7 +94,7 @@ var kinds = []*kind{
 	{name: "interrupted-managed-move", does: "an end of the controller's move is killed while a slot is open",
 		class: move, weight: 6, twoShards: true, replicas: 1, needs: []string{canKill, canRestart}, by: controller,
 		write: (*script).interruptedManagedMove},
-}
+}, damagedKinds()...)
 
 func (k *kind) isPossible(h *history, can abilities) bool {
 	if h.twoDatabases && slices.Contains(k.needs, canMoveAtOnce) && !can[canMoveDatabases] {

@@ -79,6 +79,7 @@ func draw(seed uint64, number int, can abilities, control bool, allowed []*kind)
 	for try := 0; try < tries && len(h.rounds) == 0; try++ {
 		h = drawCluster(r, can, control)
 		h.drawRounds(r, can, allowed)
+		h.drawFinal(r, can, allowed)
 	}
 	h.name = fmt.Sprintf("%d-%d", seed, number)
 	return h
@@ -103,7 +104,7 @@ func drawCluster(r *rand.Rand, can abilities, control bool) history {
 func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
 	var possible []*kind
 	for _, k := range allowed {
-		if k.isPossible(h, can) {
+		if k.class != final && k.isPossible(h, can) {
 			possible = append(possible, slices.Repeat([]*kind{k}, k.weight)...)
 		}
 	}
@@ -134,6 +135,21 @@ func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
 	if slices.Contains(possible, allRestart) && (h.appendOnly || r.IntN(4) == 0) {
 		h.rounds = append(h.rounds, []event{{kind: allRestart, other: 1, without: []string{"kill", "snapshot"}}})
 	}
+}
+
+// drawFinal adds a last event, if one is possible. Half of the time it is the only one, so that a storm tries many.
+func (h *history) drawFinal(r *rand.Rand, can abilities, allowed []*kind) {
+	possible := slices.DeleteFunc(slices.Clone(allowed),
+		func(k *kind) bool { return k.class != final || !k.isPossible(h, can) })
+	if len(possible) == 0 {
+		return
+	}
+	e := event{kind: possible[r.IntN(len(possible))], shard: r.IntN(h.primaries), chance: r.Uint64()}
+	e.other = (e.shard + 1 + r.IntN(h.primaries-1)) % h.primaries
+	if r.IntN(2) == 0 {
+		h.rounds = nil
+	}
+	h.rounds = append(h.rounds, []event{e})
 }
 
 // compatible returns the events of a round that can happen together. It prefers the earlier ones.

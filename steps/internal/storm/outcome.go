@@ -72,6 +72,9 @@ func judge(s *script, played *record.Played) *outcome {
 	if l.role != demand {
 		o.cause = generalized(l.text) + ": " + o.cause
 	}
+	if e := s.round.events; l.round == s.rounds && len(e) > 0 && e[0].kind.class == final {
+		o.cause = e[0].kind.name + ": " + o.cause // each operation has faults of its own
+	}
 	if l.role == premise || l.role == action && hadFailover(played, s, at) ||
 		excusedByController.MatchString(o.reason) {
 		o.verdict = reports.Inconclusive

@@ -110,6 +110,17 @@ func (s *script) writeRound(events []event) {
 		func(a, b event) int { return int(a.kind.class - b.kind.class) }) {
 		e.kind.write(s, e)
 	}
+	if len(events) == 0 || events[0].kind.class != final {
+		s.endRound()
+	}
+	s.rounds++
+	for i := first; i < len(s.lines); i++ {
+		s.lines[i].round = s.rounds
+	}
+}
+
+// endRound ends the faults of a round, and demands that the cluster recovers with its keys.
+func (s *script) endRound() {
 	for _, write := range s.round.demands {
 		write()
 	}
@@ -127,10 +138,6 @@ func (s *script) writeRound(events []event) {
 		write()
 	}
 	s.add(demand, "an audit finds every write, except those that the protocol allows to be lost")
-	s.rounds++
-	for i := first; i < len(s.lines); i++ {
-		s.lines[i].round = s.rounds
-	}
 }
 
 // feature returns the text of the file. about describes it, line by line.
@@ -159,13 +166,17 @@ func (s *script) feature(title string, about ...string) string {
 
 func (s *script) id() string { return "storm/" + s.name }
 
-// title names the kinds of the events.
+// title names the kinds of the events, and the damage of the last.
 func (s *script) title() string {
 	var rounds []string
 	for _, round := range s.history.rounds {
 		var names []string
 		for _, e := range s.compatible(round, s.can) {
-			names = append(names, e.kind.name)
+			name := e.kind.name
+			if e.kind.class == final {
+				name += " (" + s.damageOf(e).name + ")"
+			}
+			names = append(names, name)
 		}
 		if len(names) > 0 {
 			rounds = append(rounds, strings.Join(names, " and "))

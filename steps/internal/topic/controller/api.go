@@ -28,6 +28,8 @@ func (t *topic) controllerActions() []step.Sentence {
 		step.Define(`a controller with a token for each role manages the cluster`, t.startWithTokens),
 		step.Define(`the operator has (?:the token for "(look|change)"|no token)`, t.useToken),
 		step.Define(`a supervisor restarts the nodes that shut down, until the operation ends`, t.supervise),
+		step.Define(`a supervisor restarts the nodes that shut down, and an operator cancels what is held up for (\d+) `+
+			`node timeouts, until every operation ends`, t.attend),
 		step.Define(`the disk of the controller is full`, t.fillDisk),
 		step.Define(`the disk of the controller has free space again`, func() error { return target.FreeDisk(t.disk) }).
 			Formerly(`the disk of the controller has room again`),
@@ -57,6 +59,8 @@ func (t *topic) controllerStatements() []step.Sentence {
 			Formerly(`the controller answers "GET ([^"]*)" by (\d+) and says "([^"]*)"`),
 		step.Define(`the operation has moved some slots, not all`, t.isHalfway),
 		step.Define(`the controller sees that all nodes agree`, t.seesAgreement),
+		step.Define(`the nodes confirm the operation, if it is completed`, t.isConfirmed),
+		step.Define(`no node has held writes for longer than one failover may take`, t.heldBriefly),
 	}
 }
 
@@ -78,6 +82,7 @@ func (t *topic) asks(method, path, body string) error {
 	if m := failoverPath.FindStringSubmatch(path); m != nil && t.Auditor != nil {
 		t.Auditor.BeforeFailover(t.Cluster.NameOf(m[1]), strings.Contains(body, `"mode"`))
 	}
+	t.request = request{method, path, body}
 	if t.status, t.answer, err = c.ask(t.Ctx, method, path, body); err != nil {
 		return t.Check("", false, err.Error(), "an answer to "+method+" "+path)
 	}

@@ -15,6 +15,7 @@ type topic struct {
 	disks       *target.Disks // for the controller on a small disk
 	disk        string        // where it is mounted
 	ports       []*target.Port
+	request     request
 	status      int
 	answer      []byte
 	operation   string   // the id of the last one started
@@ -24,6 +25,7 @@ type topic struct {
 	maxProgress float64 // the greatest progress of the last operation
 	decreased   string  // the response in which its progress was smaller
 	polls       int
+	attended    *attendance // nil until a step attends operations
 }
 
 // Steps returns the steps for the scenario of w.

@@ -8,15 +8,18 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
-type topic struct{ *world.World }
+type topic struct {
+	*world.World
+	noted copies
+}
 
 // Steps returns the steps for the scenario of w.
 func Steps(w *world.World) step.Topic {
 	t := &topic{World: w}
 	return step.Topic{
-		Actions: slices.Concat(t.keyActions(), t.dataTypeActions()),
+		Actions: slices.Concat(t.keyActions(), t.dataTypeActions(), t.copyActions()),
 		Statements: slices.Concat(
-			t.keyStatements(), t.keyCountStatements(), t.scanStatements(), t.dataTypeStatements(),
+			t.keyStatements(), t.keyCountStatements(), t.scanStatements(), t.dataTypeStatements(), t.copyStatements(),
 		),
 	}
 }

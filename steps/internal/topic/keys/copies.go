@@ -1,0 +1,87 @@
+package keys
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/show"
+	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
+)
+
+// Steps that look for copies of keys on all nodes, in a cluster that may not serve them.
+
+func (t *topic) copyActions() []step.Sentence {
+	return []step.Sentence{
+		step.Define(`the keys of slots (\d+)-(\d+) that any running node has are noted`, t.noteCopies),
+	}
+}
+
+func (t *topic) copyStatements() []step.Sentence {
+	return []step.Sentence{step.Define(`every noted key still has a copy`, t.copiesRemain)}
+}
+
+// copies is what the nodes had when the keys were noted.
+type copies struct {
+	keys      map[string]bool
+	primaries map[string]string // the id of each node's primary, or ""
+}
+
+// holdings returns the keys of a node and the id of its primary. A node that is loading, or does not answer, shows
+// neither.
+func (t *topic) holdings(m *cluster.Member) (keys []wire.Value, primary string) {
+	reply, err := m.Ask(t.Ctx, "KEYS", "*")
+	if err != nil {
+		return nil, ""
+	}
+	v, err := t.Cluster.View(t.Ctx, m)
+	if err != nil {
+		return nil, ""
+	}
+	return reply.Items, v.Own().PrimaryID
+}
+
+func (t *topic) noteCopies(first, last int) error {
+	t.noted = copies{keys: map[string]bool{}, primaries: map[string]string{}}
+	err := t.Each("every running node", func(m *cluster.Member) error {
+		keys, primary := t.holdings(m)
+		t.noted.primaries[m.Name] = primary
+		for _, key := range keys {
+			if slot := wire.SlotOf(key.Text); first <= slot && slot <= last {
+				t.noted.keys[key.Text] = true
+			}
+		}
+		return nil
+	})
+	if err == nil && len(t.noted.keys) == 0 {
+		return &verdict.Missed{Reason: fmt.Sprintf("no running node has a key of slots %d-%d", first, last)}
+	}
+	return err
+}
+
+// copiesRemain does not count the keys of a node that has got another primary: it drops them when it synchronizes.
+func (t *topic) copiesRemain() error {
+	if len(t.noted.keys) == 0 {
+		return verdict.InvalidStep(`no keys are noted; use "the keys of slots 0-9 that any running node has are noted"`)
+	}
+	missing := maps.Clone(t.noted.keys)
+	// A key that moves can escape one pass, and so can those of a node that is busy.
+	for _, m := range slices.Repeat(t.Cluster.Running(), 2) {
+		keys, primary := t.holdings(m)
+		followed := t.Cluster.Member(t.Cluster.NameOf(primary))
+		if followed != nil && !followed.Down && primary != t.noted.primaries[m.Name] {
+			continue
+		}
+		for _, key := range keys {
+			delete(missing, key.Text)
+		}
+		if len(missing) == 0 {
+			return t.Check("", true, "", "")
+		}
+	}
+	return t.Check("", false, fmt.Sprintf("none of %d of the %d keys, such as %q", len(missing), len(t.noted.keys),
+		show.Text(slices.Min(slices.Collect(maps.Keys(missing))))), "a copy of every noted key")
+}
