@@ -49,7 +49,7 @@ Feature: A controller in a damaged cluster keeps the last copy of every key
         | remove the replica  | DELETE /cluster/nodes/<A1.id>?force=true          | {}                |
         | give up the primary | DELETE /cluster/nodes/<A.id>?lost=true&force=true | {}                |
 
-    @id:control/damage/3 @must @needs:controller @needs:kill @needs:config @cmd:config-set
+    @id:control/damage/3 @must @needs:controller @needs:kill @needs:config @cmd:config-set @since:7.0
     Scenario: Slots whose last copy is on a replica are only assigned with drop_keys_of
       Given a cluster of 3 primaries with 1 replica each where "cluster-replica-no-failover" is "yes"
       And a cluster client writes 40 keys of slots 0-9
@@ -58,12 +58,15 @@ Feature: A controller in a damaged cluster keeps the last copy of every key
       When node A is killed
       Then within 10 node timeouts every running node marks node A as "fail"
       When the keys of slots 0-9 that any running node has are noted
-      And an operator asks for "DELETE /cluster/nodes/<A.id>?lost=true&force=true&drop_keys_of=<A1.id>"
-      Then within 20 node timeouts the operation is completed
-      When an operator asks for "POST /cluster/slots/assign?force=true" with {"slots": "0-5460", "to": "<B.id>"}
+      And a client sends "CLUSTER DELSLOTSRANGE 0 5460" to node B
+      And a client sends "CLUSTER DELSLOTSRANGE 0 5460" to node C
+      And a client sends "CLUSTER DELSLOTSRANGE 0 5460" to node A1
+      And a client sends "CLUSTER DELSLOTSRANGE 0 5460" to node B1
+      And a client sends "CLUSTER DELSLOTSRANGE 0 5460" to node C1
+      And an operator asks for "POST /cluster/slots/assign?force=true" with {"slots": "0-5460", "to": "<B.id>"}
       Then the controller answers 409 and says "drop_keys_of"
       And every noted key still has a copy
-      When an operator asks for "POST /cluster/slots/assign?force=true&drop_keys_of=<A1.id>" with {"slots": "0-5460", "to": "<B.id>"}
+      When an operator asks for "POST /cluster/slots/assign?force=true&drop_keys_of=<A1.id>,<A.id>" with {"slots": "0-5460", "to": "<B.id>"}
       Then within 20 node timeouts the operation is completed
       And within 10 node timeouts every running node names B as the owner of slot 0
 

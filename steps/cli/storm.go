@@ -71,7 +71,7 @@ func Storm(version string, simulator Simulator) *cobra.Command {
 		"start no history after this time (default 2m, or unlimited with --histories or --seeds)")
 	flags.StringVar(&f.histories, "histories", "", "run only the histories with these numbers, such as 7 or 1-20")
 	flags.StringSliceVar(&f.Events, "events", nil, "draw only these kinds of events")
-	flags.BoolVar(&f.Control, "control", false, "let a controller move slots and start failovers")
+	flags.BoolVar(&f.Control, "control", false, "let a controller make the changes, also in a damaged cluster")
 	flags.BoolVar(&f.simulated, "simulate", false, "run whole nodes of the reference in virtual time")
 	flags.StringVar(&f.seeds, "seeds", "", "with --simulate: run the histories of these seeds, such as 7 or 1-1000")
 	flags.DurationVar(&f.ShrinkFor, "shrink-for", 3*time.Minute, "time for shrinking each finding")

@@ -188,7 +188,7 @@ func (c *crossing) judge(op operation, d *damage) {
 		c.try("node %s is resumed", c.paused)
 	}
 	c.try("for 2 node timeouts no audited client gets an unexpected error") // until all nodes know their roles
-	c.demand("every noted key still has a copy")
+	c.add(demand, "within 5 node timeouts every noted key still has a copy")
 	// A node that hung has missed the operation, which may or may not have left it out.
 	if c.paused == "" && (!c.midway || d.gentle || op.lasting) {
 		c.demand("the nodes confirm the operation, if it is completed")

@@ -165,6 +165,26 @@ func TestDrawsOnlyWhatTheTargetCan(t *testing.T) {
 	}
 }
 
+func TestEveryOperationMeetsEveryDamageLast(t *testing.T) {
+	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
+	met := map[[2]string]bool{}
+	for number := range 4000 {
+		s := &script{history: draw(1, number, can, true, kinds), can: can}
+		events := slices.Concat(s.history.rounds...)
+		for i, e := range events {
+			if e.kind.class != final {
+				continue
+			}
+			if met[[2]string{e.kind.name, s.damageOf(e).name}] = true; i < len(events)-1 {
+				t.Fatalf("history %d goes on after a damage: %s", number, s.title())
+			}
+		}
+	}
+	if want := len(operations) * len(damages); len(met) != want {
+		t.Errorf("%d of %d pairs of an operation and a damage were drawn", len(met), want)
+	}
+}
+
 func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
 	drawn := map[string]bool{}
