@@ -4,13 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
-	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 )
 
@@ -31,7 +27,7 @@ func (n *nodes) ask(ctx context.Context, node string, commands ...[]string) ([]w
 
 var errDeposed = errors.New("another controller leads now")
 
-// change sends the commands of an operation's step, unless the rule objects. mayAct is asked last, as a view takes time.
+// change sends the commands of an operation's step, unless the rule objects. mayAct is asked after the view.
 func (n *nodes) change(
 	ctx context.Context, intent rule.Intent, step *work.Step, mayAct func() bool,
 ) ([]work.Reply, error) {
@@ -65,47 +61,13 @@ func (n *nodes) change(
 
 // judge asks the rule, and returns the node that it has judged the step for.
 func (n *nodes) judge(ctx context.Context, s *sight, intent rule.Intent, step *work.Step) (endpoint, error) {
-	view, judged, at := s.View, rule.Step{Node: step.Node, Commands: step.Commands}, n.endpointOf(step.Node)
-	view.At = map[string]rule.Answer{}
-	for _, address := range rule.Addresses(judged) {
-		view.At[address] = n.askView(ctx, address)
-	}
-	if replica := s.Node(step.Node); replica != nil && rule.IsFailover(step.Commands) {
-		n.addElections(ctx, &view, replica)
-	}
-	if refusal := rule.Standing(rule.Check(&view, intent, judged), intent.Spec); len(refusal) > 0 {
+	judged, at := rule.Step{Node: step.Node, Commands: step.Commands}, n.endpointOf(step.Node)
+	view := n.viewFor(ctx, s, judged)
+	if refusal := rule.Standing(rule.Check(view, intent, judged), intent.Spec); len(refusal) > 0 {
 		return at, refusal
 	}
 	if outsider := view.At[step.Node].View; outsider != nil {
 		at.id = outsider.Self
 	}
 	return at, nil
-}
-
-var connectionAge = regexp.MustCompile(` age=(\d+) `)
-
-// addElections adds the node timeout to a view, and what a shard's replicas tell of their last election: none was won
-// since they connected to their primary.
-func (n *nodes) addElections(ctx context.Context, view *rule.View, replica *topology.Member) {
-	const usualTimeout = 15 * time.Second
-	view.Copies, view.NodeTimeout = maps.Clone(view.Copies), usualTimeout
-	for _, candidate := range view.Replicas(replica.Primary) {
-		own := view.Copies[candidate.ID]
-		if own.Elections == 0 {
-			continue
-		}
-		replies, err := n.ask(ctx, candidate.ID, []string{"CLIENT", "LIST", "TYPE", "master"},
-			[]string{"CONFIG", "GET", "cluster-node-timeout"})
-		if err != nil {
-			continue // then the controller's own observation has to do
-		}
-		if age := connectionAge.FindStringSubmatch(replies[0].Text); age != nil {
-			seconds, _ := strconv.Atoi(age[1])
-			own.Quiet = max(own.Quiet, time.Duration(seconds-1)*time.Second) // the age may be rounded up
-			view.Copies[candidate.ID] = own
-		}
-		if option := replies[1].List; len(option) == 2 {
-			view.NodeTimeout, _ = time.ParseDuration(option[1] + "ms")
-		}
-	}
 }

@@ -216,7 +216,8 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 		spec.Mode = journal.Lost
 	}
 	if slots := seen.SlotsOf(node.ID); !slots.Empty() && !node.Answers {
-		replicas := slices.DeleteFunc(seen.Replicas(node.ID), func(m *topology.Member) bool { return m.Stats.Keys == 0 })
+		isEmpty := func(m *topology.Member) bool { return m.Stats.Keys == 0 }
+		replicas := slices.DeleteFunc(seen.Replicas(node.ID), isEmpty)
 		if len(replicas) > 0 && in.DropKeysOf == "" {
 			return nil, newProblem(http.StatusConflict, fmt.Sprintf(
 				"%s owns %d slots and does not answer; its replica %s has their keys: wait until it takes over, or "+

@@ -163,7 +163,8 @@ func (n *nodes) keep(s *sight, ours []rule.Answer, troubles []string) {
 	var views []*topology.View
 	var asked []string
 	for _, answer := range ours {
-		answers, views, asked = append(answers, answer.Answer), append(views, answer.View), append(asked, answer.Address)
+		answers = append(answers, answer.Answer)
+		views, asked = append(views, answer.View), append(asked, answer.Address)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

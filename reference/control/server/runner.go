@@ -78,8 +78,8 @@ func (r *runner) take(ctx context.Context, op *journal.Operation) {
 	})
 }
 
-// carryOut follows the course of an operation in its turn. It returns when the operation gives up its turn or needs one,
-// and is then called again.
+// carryOut follows the course of an operation in its turn. It returns when the operation gives up its turn or needs
+// one, and is then called again.
 func (r *runner) carryOut(ctx context.Context, op *journal.Operation) {
 	hasTurn := needsTurn(op)
 	if hasTurn {

@@ -46,7 +46,9 @@ func TestSearch(t *testing.T) {
 				for moment := beforeRequest - 1; moment <= steps; moment++ {
 					name := fmt.Sprintf("%s/%s", d.name, momentName(moment))
 					if hash(op.name+name)%max(1, sample) == 0 {
-						t.Run(name, func(t *testing.T) { try(t, op, d, max(moment, beforeRequest), moment >= beforeRequest) })
+						t.Run(name, func(t *testing.T) {
+							try(t, op, d, max(moment, beforeRequest), moment >= beforeRequest)
+						})
 					}
 				}
 			}
@@ -79,6 +81,9 @@ func (silence) Printf(context.Context, string, ...any) {}
 
 const (
 	replicationTakes = 20 * time.Millisecond
+	// stepTakes is how long the nodes need for a step after their reply. A handshake takes two runs of their timers, and
+	// accepts any node at its address, which no controller can prevent.
+	stepTakes = 250 * time.Millisecond
 	// patience is how long an operation is waited for. One that is still held up by then is cancelled.
 	patience = 40 * time.Second
 	// A planned failover pauses writes for a moment, and for five seconds if it fails.
@@ -200,7 +205,7 @@ func (s *search) deal() {
 	case <-s.ctx.Done():
 		return
 	}
-	time.Sleep(replicationTakes)
+	time.Sleep(stepTakes)
 	if s.damage.strike != nil {
 		s.note("--- %s", s.damage.name)
 		primary, replicas := s.roles(s.first)

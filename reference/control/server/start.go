@@ -139,7 +139,10 @@ func (c *Controller) foresee(ctx context.Context, op *journal.Operation) []rule.
 	const moment, again = 3 * time.Second, 200 * time.Millisecond
 	s, end := c.nodes.lastSight(), time.Now().Add(moment)
 	for {
-		objections := rule.Check(&s.View, c.agreement.intent(op.Spec), rule.Foresee(s.Cluster, op)...)
+		steps := rule.Foresee(s.Cluster, op)
+		objections := rule.Check(c.nodes.viewFor(ctx, s, steps...), c.agreement.intent(op.Spec), steps...)
+		objections = slices.DeleteFunc(objections, // the operation waits for that
+			func(o rule.Objection) bool { return o.Kind == rule.RecentElection })
 		if refusal := rule.Standing(objections, op.Spec); len(refusal) == 0 || time.Now().After(end) ||
 			!refusal.Only(rule.Members, rule.NotReady) {
 			return objections

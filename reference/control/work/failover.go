@@ -3,7 +3,6 @@ package work
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -11,10 +10,8 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
-const (
-	takeoverTime = 6 * time.Second // that a failover may take. The nodes give up after 5 s
-	catchUpTime  = 2 * time.Second // in which a replica has to get what its primary had
-)
+// takeoverTime is how long a failover may take. The nodes give up after 5 s.
+const takeoverTime = 6 * time.Second
 
 // failover makes a replica take over from its primary.
 func (w *worker) failover() (done bool, err error) {
@@ -70,37 +67,12 @@ func (w *worker) askToTakeOver(seen *topology.Cluster, replica *topology.Member,
 			return fmt.Errorf("%s does not know yet that %s is its replica", seen.Name(replica.Primary), replica.Address)
 		}
 	}
-	if err := w.catchUp(replica, seen.Node(replica.Primary)); err != nil {
-		return err
-	}
 	command := []string{"CLUSTER", "FAILOVER"}
 	if mode != "" {
 		command = append(command, strings.ToUpper(mode))
 	}
 	_, err := w.sendCommands(replica, command)
 	return err
-}
-
-// catchUp waits until a linked replica has the writes that its primary had. A link counts as up for a minute after it
-// has stalled, and only time tells that from one that is a little behind.
-func (w *worker) catchUp(replica, primary *topology.Member) error {
-	if primary == nil || !primary.Answers || !replica.Stats.LinkUp || slices.Contains(w.op.DropKeysOf, primary.ID) {
-		return nil // that is for the rule to judge
-	}
-	for offset, end := replica.Stats.Offset, w.now.Add(catchUpTime); offset < primary.Stats.Offset; {
-		if w.now.After(end) {
-			return fmt.Errorf("%s does not catch up with the writes of %s", replica.Address, primary.Address)
-		}
-		if err := w.wait(watchEvery); err != nil {
-			return err
-		}
-		replies, err := w.sendCommands(replica, []string{"INFO", "replication"})
-		if err != nil {
-			return err
-		}
-		offset = topology.ParseStats(replies[0].Text).Offset
-	}
-	return nil
 }
 
 // tookOver returns an error unless a node is a primary, and all nodes give it the slots that it claims. A replica that

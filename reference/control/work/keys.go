@@ -12,16 +12,14 @@ import (
 const (
 	migrateTimeout = 2 * time.Second       // the source blocks for as long while it waits for the target
 	minRest        = 10 * time.Millisecond // shorter sleeps take longer than asked for
-	restPercent    = 10                    // of the time spent in MIGRATE, left to the clients of both nodes
 
-	fewestKeysAtOnce = 10
-	firstKeysAtOnce  = 64
-	mostKeysAtOnce   = 2048
-	maxBatchSlots    = 16
+	firstKeysAtOnce = 64
+	mostKeysAtOnce  = 2048
+	maxBatchSlots   = 16
 	// A MIGRATE blocks both nodes. It may do so for fairBlock, or for as long as clients wait anyway: some round trips.
-	fairBlock      = 2 * time.Millisecond
+	fairBlock      = 4 * time.Millisecond
 	fairRoundTrips = 4
-	hugeMigrate    = 100 * time.Millisecond // one that takes this long gets a single key
+	hugeMigrate    = 100 * time.Millisecond // one that takes this long is no chance delay
 
 	// Commands with several keys fail in an open slot unless one node has them all. So only a few slots with this many
 	// keys are open at a time, or one with more.
@@ -33,7 +31,7 @@ type pace struct {
 	rate       int           // keys per second that the user allows; 0: no limit
 	keysAtOnce int           // in one MIGRATE
 	due        time.Time     // when the keys moved so far were due at that rate
-	rest       time.Duration // time still owed to the clients of both nodes
+	perKey     time.Duration // for which a key blocks the nodes; 0: not known yet
 }
 
 // openKeys is how many keys the open slots may have: as many as move in a moment.
@@ -118,15 +116,14 @@ func (w *worker) moveSomeKeys(l *lane, database int, slots topology.Slots) (empt
 	return emptied, nil
 }
 
-// takeBatch takes the next keys: whole slots, or a part of one that has too many for a MIGRATE.
+// takeBatch takes the next keys: whole slots, or a part of one that has far too many for a MIGRATE.
 func (p *pace) takeBatch(listed []transfer) (batch, left []transfer) {
-	if part := listed[0]; len(part.keys) > p.keysAtOnce {
+	if part := listed[0]; len(part.keys) > 2*p.keysAtOnce {
 		part.keys, listed[0].keys = part.keys[:p.keysAtOnce], part.keys[p.keysAtOnce:]
 		return []transfer{part}, listed
 	}
 	count := 1
-	for count < min(len(listed), maxBatchSlots) && len(listed[count].keys) <= p.keysAtOnce &&
-		countKeysOf(listed[:count+1]) <= 2*p.keysAtOnce {
+	for count < min(len(listed), maxBatchSlots) && countKeysOf(listed[:count+1]) <= 2*p.keysAtOnce {
 		count++
 	}
 	return listed[:count], listed[count:]
@@ -175,36 +172,29 @@ func (w *worker) sendBatch(l *lane, batch []transfer) (emptied topology.Slots, e
 	if err := w.recoverFrom(l, failures); err != nil {
 		return emptied, err
 	}
-	blocked := l.adapt(batch, step.Took, w.roundTrip)
-	return emptied, cmp.Or(w.throttle(l, countKeysOf(batch), blocked), w.save(l, saveEvery))
+	l.adapt(batch, step.Took, w.roundTrip)
+	return emptied, cmp.Or(w.throttle(l, countKeysOf(batch)), w.save(l, saveEvery))
 }
 
-// adapt fits the size of batches to the time for which the last one has blocked the nodes, and returns that time. The
-// ways from the controller to the source, and from there to the target, take as long for any size.
-func (p *pace) adapt(batch []transfer, took, roundTrip time.Duration) (blocked time.Duration) {
-	blocked = max(0, took-2*roundTrip*time.Duration((len(batch)+1)/2)) // two are on their way at a time
-	fair, keys := max(fairBlock, fairRoundTrips*roundTrip), countKeysOf(batch)
-	switch each := blocked * time.Duration(p.keysAtOnce) / time.Duration(max(keys, p.keysAtOnce)); {
-	case each > max(hugeMigrate, fair):
-		p.limit(1) // values of many megabytes
-	case each > fair:
-		p.limit(min(p.keysAtOnce, max(fewestKeysAtOnce, p.keysAtOnce*3/4)))
-	case each < fair/2 && keys >= p.keysAtOnce:
-		p.limit(min(mostKeysAtOnce, 2*p.keysAtOnce))
+// adapt fits the size of batches to the time for which the last ones have blocked the nodes. The ways from the
+// controller to the source, and from there to the target, take as long for any size. A busy machine delays single
+// batches, so the quickest of the last few counts.
+func (p *pace) adapt(batch []transfer, took, roundTrip time.Duration) {
+	const fastestGrowth = 4
+	blocked := took - 2*roundTrip*time.Duration((len(batch)+1)/2) // two are on their way at a time
+	perKey := max(time.Microsecond, blocked/time.Duration(countKeysOf(batch)))
+	if p.perKey == 0 || blocked > hugeMigrate && perKey > time.Millisecond { // values of many megabytes
+		p.perKey = perKey
 	}
-	return blocked
+	p.perKey = min(perKey, p.perKey*3/2)
+	fitting := int(max(fairBlock, fairRoundTrips*roundTrip) / p.perKey)
+	p.limit(max(1, min(fitting, fastestGrowth*p.keysAtOnce, mostKeysAtOnce)))
 }
 
-// throttle keeps to the rate that the user set. Without one, it gives the clients of both nodes some time after each
-// batch.
-func (w *worker) throttle(l *lane, keys int, took time.Duration) error {
+// throttle keeps to the rate that the user set.
+func (w *worker) throttle(l *lane, keys int) error {
 	if l.rate == 0 {
-		if l.rest += min(took, hugeMigrate) * restPercent / 100; l.rest < minRest {
-			return nil
-		}
-		rest := l.rest
-		l.rest = 0
-		return w.wait(rest)
+		return nil
 	}
 	if l.due.Before(w.now.Add(-minRest)) {
 		l.due = w.now // lost time is not made up for

@@ -87,7 +87,8 @@ func (w *worker) staysAway() (done bool, err error) {
 		}
 		// It may be stopped as soon as it has left, or join another cluster.
 		isMember := func(n topology.Node) bool { return n.ID != w.op.Node && seen.Node(n.ID) != nil }
-		if view, err := w.view(removed); err == nil && view.Self == w.op.Node && slices.ContainsFunc(view.Nodes, isMember) {
+		view, err := w.view(removed)
+		if err == nil && view.Self == w.op.Node && slices.ContainsFunc(view.Nodes, isMember) {
 			_, err := w.sendCommands(removed, []string{"CLUSTER", "RESET", "SOFT"})
 			return false, err
 		}

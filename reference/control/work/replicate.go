@@ -50,7 +50,7 @@ func (w *worker) replicate(seen *topology.Cluster, node *topology.Member, of str
 	return true, nil
 }
 
-// synchronizing returns why a replica is not linked. A synchronization may take any time, but not begin again and again.
+// synchronizing returns why a replica is not linked. A synchronization may take any time, unless it keeps failing.
 func (w *worker) synchronizing(seen *topology.Cluster, replica *topology.Member) error {
 	const mostTries = 5
 	stalled := fmt.Errorf("%s is not synchronized with its primary: see its log", replica.Address)

@@ -161,7 +161,8 @@ func (e *examiner) newReplica(node *topology.Member) error {
 		return nil // a primary without slots is examined when it gets some
 	}
 	// From 9.1 on, Valkey sends each replica a format that it can read, back to that of Redis 7.2.
-	if !isValkey(primary) || rule.Release(primary.Stats.Version) < 901 || formatOf(node.Stats.Version) < lastCommonFormat {
+	adapts := isValkey(primary) && rule.Release(primary.Stats.Version) >= 901
+	if !adapts || formatOf(node.Stats.Version) < lastCommonFormat {
 		e.readable(primary, node)
 	}
 	if limit := node.Stats.MaxMemory; isTooSmall(limit, primary) {
@@ -184,7 +185,7 @@ func (e *examiner) leaves(node *topology.Member) error {
 	return nil
 }
 
-// isTooSmall reports whether a maxmemory is too small for the keys of a primary. A cache is always a little above its own.
+// isTooSmall reports whether a maxmemory is too small for the keys of a primary. A full cache exceeds its own.
 func isTooSmall(limit int64, primary *topology.Member) bool {
 	own := primary.Stats.MaxMemory
 	return limit > 0 && limit < primary.Stats.Memory && (own == 0 || limit < own)

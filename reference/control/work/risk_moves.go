@@ -148,8 +148,8 @@ func (e *examiner) hiddenKeys(node *topology.Member) error {
 		return err
 	}
 	own := view.Node(view.Self)
-	isSteady := own.Slots == node.Slots && maps.Equal(own.Importing, node.Importing) && !migrates.MatchString(exec.List[1])
-	if hidden > 0 && isSteady {
+	isSteady := own.Slots == node.Slots && maps.Equal(own.Importing, node.Importing)
+	if hidden > 0 && isSteady && !migrates.MatchString(exec.List[1]) {
 		e.risk("stray-keys", "%s has %d keys in slots that it does not own, and does not tell in which", node.Address,
 			hidden)
 	}

@@ -13,11 +13,11 @@ func (c *check) failover(replica *topology.Member, mode string) {
 	if replica.IsPrimary() {
 		return // it refuses the command
 	}
-	primary := c.Node(replica.Primary)
+	primary, own := c.Node(replica.Primary), c.Copies[replica.ID]
 	switch {
 	case !replica.Answers:
 		c.refuse(NotReady, "%s cannot take over: %s", c.Name(replica.ID), replica.Trouble)
-	case isUp(primary) && replica.Stats.LinkUp && c.Copies[replica.ID].History == c.Copies[primary.ID].History:
+	case isUp(primary) && replica.Stats.LinkUp && !own.IsBehind && own.History == c.Copies[primary.ID].History:
 		if mode != "TAKEOVER" {
 			c.restAfterElection(replica)
 		}
@@ -34,7 +34,7 @@ func (c *check) failover(replica *topology.Member, mode string) {
 	}
 }
 
-// overrule checks what another node of the shard loses to a replica that takes over without a link to its primary.
+// overrule checks what another node of the shard loses to a replica that takes over without being synchronized.
 func (c *check) overrule(replica, other *topology.Member) {
 	own := c.Copies[replica.ID]
 	switch {
@@ -59,7 +59,7 @@ func (c *check) overrule(replica, other *topology.Member) {
 func (c *check) restAfterElection(replica *topology.Member) {
 	const leastElection = 2 * time.Second
 	election := max(2*c.NodeTimeout, leastElection)
-	if c.NodeTimeout == 0 || votesAnytime(replica.Stats.Version) {
+	if votesAnytime(replica.Stats.Version) {
 		return
 	}
 	for _, candidate := range c.Replicas(replica.Primary) {

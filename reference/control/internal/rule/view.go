@@ -36,6 +36,9 @@ type Copy struct {
 	WasLinked bool // a replica has been synchronized since it started
 	IsSyncing bool
 
+	// IsBehind says that a replica with a link does not get its primary's writes. It is set by the caller.
+	IsBehind bool
+
 	Elections int64 // vote requests that it has sent since it started
 	// Quiet is for how long it is known to have sent none. It is set by the caller.
 	Quiet time.Duration
