@@ -3,6 +3,7 @@ package storm
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // This file has the damages that the operations of events_operations.go meet.
@@ -33,6 +34,9 @@ var damages = []*damage{
 	{name: "primary dead and forgotten", strike: func(c *crossing) {
 		c.kill(c.leader)
 		c.tellAll("CLUSTER FORGET <" + c.leader + ".id>")
+		if c.maybe(c.event, "slots deleted") { // a replica cannot forget its primary, only its slots
+			c.tellAll("CLUSTER DELSLOTSRANGE " + strings.NewReplacer("-", " ", ",", " ").Replace(c.slotsOfShard()))
+		}
 	}},
 	{name: "primary dead, replica paused", needs: []string{canPause}, strike: func(c *crossing) {
 		c.killForGood()
@@ -63,7 +67,8 @@ var damages = []*damage{
 	}},
 	{name: "target dead", elects: true, strike: func(c *crossing) { c.kill(c.target) }},
 	{name: "majority lost", strike: func(c *crossing) {
-		others := slices.DeleteFunc(slices.Clone(c.primary), func(p string) bool { return p == c.leader || p == c.target })
+		others := slices.DeleteFunc(slices.Clone(c.primary),
+			func(p string) bool { return p == c.leader || p == c.target })
 		for _, primary := range append(others[:(c.primaries-1)/2], c.leader) {
 			c.kill(primary)
 		}

@@ -28,8 +28,8 @@ func (t *topic) controllerActions() []step.Sentence {
 		step.Define(`a controller with a token for each role manages the cluster`, t.startWithTokens),
 		step.Define(`the operator has (?:the token for "(look|change)"|no token)`, t.useToken),
 		step.Define(`a supervisor restarts the nodes that shut down, until the operation ends`, t.supervise),
-		step.Define(`a supervisor restarts the nodes that shut down, and an operator cancels what is held up for (\d+) `+
-			`node timeouts, until every operation ends`, t.attend),
+		step.Define(`a supervisor restarts the nodes that shut down, and an operator cancels what is held up for `+
+			`(\d+) node timeouts, until every operation ends`, t.attend),
 		step.Define(`the disk of the controller is full`, t.fillDisk),
 		step.Define(`the disk of the controller has free space again`, func() error { return target.FreeDisk(t.disk) }).
 			Formerly(`the disk of the controller has room again`),

@@ -69,7 +69,7 @@ func (t *topic) endOrCancel(op startedOperation, troubled map[startedOperation]t
 	case !was:
 		troubled[op] = time.Now()
 	case time.Since(since) > limit && p.State != "cancelling":
-		_, _, _ = op.by.ask(t.Ctx, http.MethodPost, "/operations/"+op.id+"/cancel", "") // the next poll shows the effect
+		_, _, _ = op.by.ask(t.Ctx, http.MethodPost, "/operations/"+op.id+"/cancel", "") // the next poll shows it
 	}
 	return t.Check("", hasEnded, string(data), want)
 }
