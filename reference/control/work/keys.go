@@ -17,7 +17,7 @@ const (
 	mostKeysAtOnce  = 2048
 	maxBatchSlots   = 16
 	// A MIGRATE blocks both nodes. It may do so for fairBlock, or for as long as clients wait anyway: some round trips.
-	fairBlock      = 4 * time.Millisecond
+	fairBlock      = 10 * time.Millisecond
 	fairRoundTrips = 4
 	hugeMigrate    = 100 * time.Millisecond // one that takes this long is no chance delay
 
