@@ -6,6 +6,7 @@
 //	view.go      combines all replies into one view of the cluster
 //	findings.go  the type of a finding, and the list of all rules
 //	rules_*.go   the rules, one function each
+//	copies.go    finds replicas with the last copy of keys, which no advice may destroy
 //	commands.go  writes the commands that findings propose
 //	lose.go      predicts the loss of nodes
 //	report.go    the report; text.go, metrics.go and page.go render it

@@ -186,11 +186,28 @@ func noSlots(p *clusterView) []Finding {
 	if len(idle) == 0 || len(p.shards) == 0 {
 		return nil
 	}
-	return []Finding{{
+	f := Finding{
 		Severity: Advice, Nodes: addrs(idle...), key: names(idle), What: "no slots are assigned to " + names(idle),
-		How: "remove what you do not need, make it a replica with CLUSTER REPLICATE, or spread the slots over all",
-		Do:  []string{p.ctl("rebalance")},
-	}}
+		How: "remove what you do not need, make it a replica with clusterspec ctl replicate, or spread the slots " +
+			"over all",
+		Do: []string{p.ctl("rebalance")},
+	}
+	hasReplica := func(m *member) bool {
+		return slices.ContainsFunc(p.members, func(r *member) bool { return r.PrimaryID == m.ID && p.working(r) })
+	}
+	if slices.Contains(p.options.Accept, "no-replica") || len(only(idle, hasReplica)) == len(idle) {
+		return []Finding{f}
+	}
+	// With slots it would be one more shard without a replica. noReplica has left out the shards whose replica is down.
+	lacking := only(p.primaries(), func(m *member) bool {
+		return p.shardOf(m) != nil && !hasReplica(m) && !slices.Contains(p.unprotected(), m)
+	})
+	f.How = "remove what you do not need, or make it a replica with clusterspec ctl replicate; or give it a replica, " +
+		"and then slots with clusterspec ctl rebalance"
+	if f.Do, _, _ = p.recruit(lacking); len(f.Do) > 0 {
+		f.How = "make it a replica of a shard that has no working one"
+	}
+	return []Finding{f}
 }
 
 func slotHot(p *clusterView) (found []Finding) {

@@ -99,6 +99,10 @@ func addressesChanged(p *clusterView) []Finding {
 		f.How = "CLUSTER MEET joins them again, but " + contestedStake
 		return []Finding{f}
 	}
+	if endangered := p.endangered(); len(endangered) > 0 {
+		f.How = "CLUSTER MEET joins them again, but " + lastCopyStake(endangered[0])
+		return []Finding{f}
+	}
 	dropped := func(by, m *member) bool { return by.lineOf(m) != nil && by.lineOf(m).HasFlag("noaddr") }
 	for i, from := range running {
 		for _, to := range running[i+1:] {
@@ -125,12 +129,16 @@ func (p *clusterView) isAlone() bool {
 func slotsDown(p *clusterView) (found []Finding) {
 	if p.isAlone() {
 		others := only(p.members, func(m *member) bool { return !m.answers() })
-		return []Finding{{
+		f := Finding{
 			Severity: Problem, Nodes: addrs(others...), explains: idsOf(p.members...), stops: true,
 			What: fmt.Sprintf("only %s answers; neither it nor this check can reach %s", p.Asked, names(others)),
 			How: "if they are down, restart them with their files. If they have restarted at new addresses, they " +
 				"need CLUSTER MEET: give this check all addresses, separated by commas, and it prints the commands",
-		}}
+		}
+		if left := p.running()[0]; p.hasLastCopy(left) {
+			f.How += ". " + p.rescue(left)
+		}
+		return []Finding{f}
 	}
 	for _, s := range p.shards {
 		m := s.primary
@@ -150,14 +158,60 @@ func slotsDown(p *clusterView) (found []Finding) {
 			best := slices.MaxFunc(filled, func(a, b *member) int {
 				return cmp.Compare(a.number("slave_repl_offset"), b.number("slave_repl_offset"))
 			})
-			f.Sure = "an eligible replica takes over within about two node timeouts, which resolves this"
-			f.How = fmt.Sprintf("restart it with its existing files. If it is lost for good, CLUSTER FAILOVER "+
-				"FORCE on %s keeps that replica's %s, and gives up the writes that it has not received%s",
-				best.Addr, count(int(best.keys()), "key"), best.cutOffFor())
+			f.Sure, f.How = p.election(filled), p.rescue(best)
+		} else if silent := only(s.replicas, func(r *member) bool { return !r.answers() }); len(silent) > 0 {
+			f.How = "restart it with its existing files. If these lack its keys, bring " + names(silent) +
+				" back and fail over first: a primary that returns empty makes its replicas discard their keys"
 		}
 		found = append(found, f)
 	}
 	return found
+}
+
+// voters counts the primaries with slots that can vote, or can once they have loaded their data.
+func (p *clusterView) voters() (n int) {
+	for _, s := range p.shards {
+		if m := s.primary; p.working(m) || m.facts != nil && m.facts.Loading {
+			n++
+		}
+	}
+	return n
+}
+
+// election says whether one of these replicas of a primary that is down takes over by itself.
+func (p *clusterView) election(replicas []*member) string {
+	switch {
+	case p.voters() < p.quorum():
+		return fmt.Sprintf("no replica can be elected: that takes the votes of %d primaries, and only %d of %d are up",
+			p.quorum(), p.voters(), len(p.shards))
+	case !slices.ContainsFunc(replicas, (*member).mayStand):
+		return "no replica with its keys takes over by itself, because of cluster-replica-no-failover or " +
+			"cluster-replica-validity-factor"
+	}
+	return "an eligible replica takes over within about two node timeouts, which resolves this"
+}
+
+// mayStand reports whether a replica starts an election by itself, as far as its options are known.
+func (m *member) mayStand() bool {
+	if m.HasFlag("nofailover") {
+		return false
+	}
+	factor, timeout := numberIn(m.option("cluster-replica-validity-factor")), numberIn(m.option("cluster-node-timeout"))
+	down := m.number("master_link_down_since_seconds") // -1: it has had no link since its start
+	return factor == 0 || down >= 0 && down <= numberIn(m.option("repl-ping-replica-period"))+(factor+1)*timeout/1000
+}
+
+// rescue says how a replica's keys are served again while its primary is down.
+func (p *clusterView) rescue(replica *member) string {
+	how := fmt.Sprintf("on %s keeps that replica's %s, and gives up the writes that it has not received%s",
+		replica.Addr, count(int(replica.keys()), "key"), replica.cutOffFor())
+	const restart = ". Restart the primary instead only if its files have its keys: one that returns empty makes its " +
+		"replicas discard theirs"
+	if p.voters() < p.quorum() {
+		return "CLUSTER FAILOVER TAKEOVER " + how + ". It needs no votes, so first make sure that the primaries are " +
+			"down and not only cut off" + restart
+	}
+	return "CLUSTER FAILOVER FORCE " + how + restart
 }
 
 // cutOffFor says how long a replica has been without its primary, as the end of a sentence.

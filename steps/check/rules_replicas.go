@@ -60,15 +60,56 @@ func noReplica(p *clusterView) []Finding {
 			count(len(p.shards), "shard")+has(len(alone)), names(alone)),
 		How: "start an empty node for each, and add it with clusterspec ctl add HOST:PORT --replica-of PRIMARY",
 	}
-	if spare := p.spareReplicas(); len(spare) >= len(alone) && len(only(alone, (*member).answers)) == len(alone) {
-		f.How = "use replicas that other shards can spare"
+	var recruits []*member
+	if f.Do, recruits, alone = p.recruit(alone); len(recruits) > 0 {
+		f.explains = idsOf(recruits...) // they are not to get slots
+		how := "use the primaries that have neither slots nor keys: " + names(recruits)
+		if len(alone) > 0 {
+			how += ". For the other shards, " + f.How
+		}
+		f.How = how
+	}
+	spare := p.spareReplicas()
+	if len(alone) > 0 && len(spare) >= len(alone) && len(only(alone, (*member).answers)) == len(alone) {
+		if f.How = "use replicas that other shards can spare"; len(recruits) > 0 {
+			f.How += ", and the primaries that have neither slots nor keys: " + names(recruits)
+		}
 		for _, m := range alone {
-			i := max(0, slices.IndexFunc(spare, func(r *member) bool { return r.place() != m.place() }))
-			f.Do = append(f.Do, p.cli(spare[i], "CLUSTER", "REPLICATE", m.ID))
-			spare = slices.Delete(spare, i, i+1)
+			f.Do = append(f.Do, p.cli(takeFor(m, &spare), "CLUSTER", "REPLICATE", m.ID))
 		}
 	}
 	return []Finding{f}
+}
+
+// takeFor takes a node out of a list for a primary, on another host if there is one.
+func takeFor(primary *member, nodes *[]*member) *member {
+	i := max(0, slices.IndexFunc(*nodes, func(m *member) bool { return m.place() != primary.place() }))
+	taken := (*nodes)[i]
+	*nodes = slices.Delete(*nodes, i, i+1)
+	return taken
+}
+
+// recruit returns the commands that make unused primaries the replicas of some others, those that it uses, and the
+// primaries that get none.
+func (p *clusterView) recruit(primaries []*member) (commands []string, recruits, left []*member) {
+	unused := only(unexplained(p.primaries()), p.isUnused)
+	for _, m := range primaries {
+		if len(unused) == 0 || !m.answers() {
+			left = append(left, m)
+			continue
+		}
+		recruit := takeFor(m, &unused)
+		commands, recruits = append(commands, p.ctl("replicate", recruit.ID, "--of", m.ID)), append(recruits, recruit)
+	}
+	return commands, recruits, left
+}
+
+// isUnused reports whether a primary is known to have no slots, keys or replicas, and is not about to get slots.
+func (p *clusterView) isUnused(m *member) bool {
+	return m.SlotCount() == 0 && m.facts.keys != nil && m.keys() == 0 && len(m.Open) == 0 && !m.facts.moves.atomic &&
+		!slices.Contains(p.owners[:], nil) && !slices.ContainsFunc(p.members, func(other *member) bool {
+		return other.PrimaryID == m.ID || slices.ContainsFunc(other.Open, isWith(m))
+	})
 }
 
 // follows reports whether a replica has its primary's data, and receives its writes.
@@ -127,10 +168,12 @@ func replicaCutOff(p *clusterView) (found []Finding) {
 				"%s is in a full synchronization with its primary, %s", m.Addr, p.addrOf(m.PrimaryID)),
 				"this ends when the synchronization completes"
 		}
-		found = append(found, Finding{
-			Severity: Problem, Nodes: addrs(m), key: m.ID, What: what, Sure: sure,
-			How: "check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit",
-		})
+		how := "check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit"
+		if slices.Contains(p.endangered(), m) {
+			how = lastCopyStake(m) + ". Then " + how
+		}
+		found = append(found,
+			Finding{Severity: Problem, Nodes: addrs(m), key: m.ID, What: what, Sure: sure, How: how})
 	}
 	return found
 }

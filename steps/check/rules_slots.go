@@ -121,6 +121,12 @@ func slotsUnserved(p *clusterView) []Finding {
 	if len(p.shards) == 0 {
 		f.How = "no cluster was formed yet, or this node has lost its files: add it to its cluster, or form a new one"
 	}
+	if keepers := p.keepers(); len(keepers) > 0 {
+		f.How = "do not assign them yet: the last copy of their keys may be on " + names(keepers) + ", and a replica " +
+			"discards its keys when it follows a new owner. Save them with BGSAVE and copy the file, or make that " +
+			"replica a primary with CLUSTER FAILOVER TAKEOVER, and check again"
+		return []Finding{f}
+	}
 	heirs := p.heirs(unserved)
 	for _, m := range p.members {
 		slots := heirs[m]
