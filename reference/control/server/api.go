@@ -24,6 +24,7 @@ func (c *Controller) handler() http.Handler {
 	config.DocsPath, config.SchemasPath, config.CreateHooks = "", "", nil
 	api := humago.New(mux, config)
 	c.clusterAPI(api)
+	c.findingsAPI(api)
 	c.membershipAPI(api)
 	c.plansAPI(api)
 	c.migrationAPI(api)

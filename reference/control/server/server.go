@@ -47,6 +47,8 @@ type Config struct {
 	Log     *slog.Logger
 	// Heard is called with the address for the other controllers once it is listening.
 	Heard func(address string)
+	// Check examines the cluster of some nodes for GET /cluster/findings; nil: there are no findings.
+	Check func(ctx context.Context, nodes []string, login Credentials) (Findings, error)
 
 	// Tests in virtual time replace the network.
 	listen func(network, address string) (net.Listener, error)
