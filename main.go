@@ -52,13 +52,14 @@ func newRoot(args []string) *cobra.Command {
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
+	checked := control.Check(findings)
 	root.AddCommand(
 		stepscli.Run(version()), stepscli.List(), stepscli.Ladder(version()), stepscli.Check(sim.MeasureLoss),
 		stepscli.Explain(), stepscli.Diff(), stepscli.Merge(), stepscli.Repro(version()),
 		stepscli.Init(version()), stepscli.Badge(), stepscli.Storm(version(), simulate),
 		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
-		referencecli.Node(), faultapi.Cluster(control.Beside),
-		control.CommandWith(version(), access.Lend), control.CtlWith(access.Lend),
+		referencecli.Node(), faultapi.Cluster(checked.Beside),
+		checked.Command(version(), access.Lend), checked.Ctl(access.Lend),
 		protocol.Command(), versionCommand(),
 	)
 	usage.Strict(root, args)

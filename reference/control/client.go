@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,10 +15,6 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/server"
 )
 
-// inFlags translates the query parameters that the API's errors propose into flags.
-var inFlags = strings.NewReplacer("?force=true", "--force", "?drain=true", "--drain", "?lost=true", "--lost",
-	"with force", "with --force")
-
 // client calls the API of a controller.
 type client struct {
 	http                  *http.Client
@@ -27,8 +22,11 @@ type client struct {
 	token                 string
 	cacert, cert, key     string
 	json                  bool
-	out                   io.Writer
-	force, dryRun, follow bool // for requests that start an operation
+	out                   io.Writer       // for text; with --json it is discarded
+	answer                json.RawMessage // the last that call has got
+	force, dryRun, follow bool            // for requests that start an operation
+	lost                  bool
+	dropKeysOf            []string
 	own                   ownController
 }
 
@@ -76,17 +74,13 @@ func (c *client) readToken() error {
 	return err
 }
 
-// call sends a request and decodes the answer into a value. With --json it also prints the answer.
+// call sends a request and decodes the answer into a value. The last answer is what --json prints.
 func (c *client) call(ctx context.Context, method, path string, body, into any) error {
 	var data json.RawMessage
 	if err := c.fetch(ctx, method, path, body, &data); err != nil {
 		return err
 	}
-	if c.json {
-		if _, err := fmt.Fprintf(c.out, "%s\n", data); err != nil {
-			return err
-		}
-	}
+	c.answer = data
 	if err := json.Unmarshal(data, into); err != nil {
 		return fmt.Errorf("%s is not a controller: %w", c.address, err)
 	}
@@ -123,9 +117,9 @@ func (c *client) fetch(ctx context.Context, method, path string, body, into any)
 		return err
 	}
 	if response.StatusCode >= 400 {
-		var problem struct{ Detail string }
-		if json.Unmarshal(data, &problem) == nil && problem.Detail != "" {
-			return errors.New(inFlags.Replace(problem.Detail))
+		problem := &refusal{Status: response.StatusCode, document: data}
+		if json.Unmarshal(data, problem) == nil && problem.Detail != "" {
+			return problem
 		}
 		return fmt.Errorf("%s answers %s", c.address, response.Status)
 	}

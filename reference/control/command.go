@@ -39,6 +39,7 @@ type options struct {
 	form, replicas                int
 	zones                         map[string]string
 	apiCert, apiKey, apiClients   string
+	check                         Check
 	connect                       func() (*tls.Config, string, string, error) // nil: only the flags of this command
 }
 
@@ -46,12 +47,21 @@ type options struct {
 // function that reads them.
 type Connect func(*pflag.FlagSet) func() (config *tls.Config, user, password string, err error)
 
+// Check examines the cluster of some nodes for GET /cluster/findings. Its methods are the commands of this package
+// with controllers that use it; a nil Check makes controllers without findings.
+type Check func(ctx context.Context, nodes []string, login server.Credentials) (server.Findings, error)
+
 // Command is `clusterspec control`: one controller.
 func Command(version string) *cobra.Command { return CommandWith(version, nil) }
 
 // CommandWith is Command with further flags for connecting to the nodes.
 func CommandWith(version string, connect Connect) *cobra.Command {
-	o := options{}
+	return Check(nil).Command(version, connect)
+}
+
+// Command is CommandWith with this check.
+func (check Check) Command(version string, connect Connect) *cobra.Command {
+	o := options{check: check}
 	var config server.Config
 	cmd := &cobra.Command{
 		Use:   "control --cluster HOST:PORT",
@@ -136,7 +146,12 @@ func announced(ctx context.Context, out io.Writer, config server.Config) error {
 // Beside runs one controller for the cluster of a node until the context ends, with its journal in dir. An empty listen
 // address means the default of Command.
 func Beside(ctx context.Context, out io.Writer, node, listen, dir string) error {
-	o := options{clusters: []string{node}, listen: cmp.Or(listen, defaultListen), id: "1", dir: dir}
+	return Check(nil).Beside(ctx, out, node, listen, dir)
+}
+
+// Beside is the function Beside with this check.
+func (check Check) Beside(ctx context.Context, out io.Writer, node, listen, dir string) error {
+	o := options{clusters: []string{node}, listen: cmp.Or(listen, defaultListen), id: "1", dir: dir, check: check}
 	config, err := o.config("")
 	if err != nil {
 		return err
@@ -147,7 +162,7 @@ func Beside(ctx context.Context, out io.Writer, node, listen, dir string) error 
 // config turns the flags into a server.Config.
 func (o *options) config(version string) (server.Config, error) {
 	config := server.Config{ID: o.id, Dir: o.dir, Listen: o.listen, Raft: o.raft, Seeds: o.clusters, Join: o.join,
-		Version: version, Form: o.form, Replicas: o.replicas, Zones: o.zones}
+		Version: version, Form: o.form, Replicas: o.replicas, Zones: o.zones, Check: o.check}
 	if len(o.clusters) == 0 {
 		return config, errors.New("--cluster is missing: name a node of the cluster, such as --cluster 127.0.0.1:7100")
 	}

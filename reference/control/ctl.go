@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,8 +24,11 @@ import (
 func Ctl() *cobra.Command { return CtlWith(nil) }
 
 // CtlWith is Ctl with flags for connecting to the nodes, which --cluster uses.
-func CtlWith(connect Connect) *cobra.Command {
-	c := &client{http: &http.Client{Timeout: 30 * time.Second}}
+func CtlWith(connect Connect) *cobra.Command { return Check(nil).Ctl(connect) }
+
+// Ctl is CtlWith with this check for the controller that --cluster starts.
+func (check Check) Ctl(connect Connect) *cobra.Command {
+	c := &client{http: &http.Client{Timeout: 30 * time.Second}, own: ownController{login: options{check: check}}}
 	cmd := &cobra.Command{
 		Use:   "ctl",
 		Short: "Use a controller: show the cluster, move slots, change nodes, follow operations",
@@ -36,7 +39,9 @@ func CtlWith(connect Connect) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			c.out = cmd.OutOrStdout()
+			if c.out = cmd.OutOrStdout(); c.json {
+				c.out = io.Discard
+			}
 			read := c.readToken
 			if len(c.own.seeds) > 0 {
 				read = func() error { return c.own.read(cmd) }
@@ -59,10 +64,11 @@ func CtlWith(connect Connect) *cobra.Command {
 		"file with the certificate authority of the controllers; turns on TLS")
 	cmd.PersistentFlags().StringVar(&c.cert, "cert", "", "file with a client certificate, instead of a token")
 	cmd.PersistentFlags().StringVar(&c.key, "key", "", "file with the private key for --cert")
-	cmd.PersistentFlags().BoolVar(&c.json, "json", false, "print the JSON reply")
+	cmd.PersistentFlags().BoolVar(&c.json, "json", false, "print one JSON document at the end instead of text")
 	c.own.addFlags(cmd.PersistentFlags(), connect)
 	cmd.AddCommand(c.infoCommand(), c.nodesCommand(), c.moveCommand(), c.rebalanceCommand(), c.drainCommand(),
-		c.addCommand(), c.removeCommand(), c.failoverCommand(), c.restartCommand(), c.operationsCommand())
+		c.assignCommand(), c.addCommand(), c.replicateCommand(), c.removeCommand(), c.failoverCommand(),
+		c.restartCommand(), c.operationsCommand())
 	for _, ask := range []struct{ verb, short string }{
 		{"pause", "Pause an operation once its open slots have moved"},
 		{"resume", "Continue a paused or failed operation"},
@@ -73,18 +79,16 @@ func CtlWith(connect Connect) *cobra.Command {
 			return c.start(ctx, http.MethodPost, "/operations/"+url.PathEscape(args[0])+"/"+ask.verb, nil, false)
 		})
 		if ask.verb == "resume" || ask.verb == "rollback" {
-			asking.Flags().BoolVar(&c.force, "force", false, forceUsage)
+			c.accepting(asking)
 		}
 		cmd.AddCommand(asking)
 	}
 	return cmd
 }
 
-const forceUsage = "go on in spite of the risks that the controller finds"
-
 // starting adds the flags of a command that starts an operation.
 func (c *client) starting(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().BoolVar(&c.force, "force", false, forceUsage)
+	c.accepting(cmd)
 	cmd.Flags().BoolVar(&c.dryRun, "dry-run", false, "only show what would be done, and its risks")
 	cmd.Flags().BoolVar(&c.follow, "watch", true, "show the progress until the operation ends")
 	return cmd
@@ -96,70 +100,13 @@ func (c *client) command(use, short string, run func(ctx context.Context, args [
 	return &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(len(words) - 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			do := func(ctx context.Context) error { return run(ctx, args) }
 			if len(c.own.seeds) > 0 {
-				return c.withOwnController(cmd.Context(), func(ctx context.Context) error { return run(ctx, args) })
+				return c.conclude(cmd.OutOrStdout(), c.withOwnController(cmd.Context(), do))
 			}
-			return run(cmd.Context(), args)
+			return c.conclude(cmd.OutOrStdout(), do(cmd.Context()))
 		},
 	}
-}
-
-func (c *client) infoCommand() *cobra.Command {
-	return c.command("info", "Show the state of the cluster", func(ctx context.Context, _ []string) error {
-		var info server.Info
-		if err := c.call(ctx, http.MethodGet, "/cluster/info", nil, &info); err != nil || c.json {
-			return err
-		}
-		fmt.Fprintf(c.out, "state %s: %d primaries, %d replicas, %d slots assigned, %d open, %d keys\n", info.State,
-			info.Primaries, info.Replicas, info.SlotsAssigned, info.SlotsOpen, info.Keys)
-		for _, disagreement := range info.Disagreements {
-			fmt.Fprintln(c.out, disagreement)
-		}
-		if info.Nodes == 0 {
-			return errNoNode
-		}
-		return nil
-	})
-}
-
-// errNoNode is returned when a controller has not reached any node of its cluster.
-var errNoNode = errors.New("the controller cannot reach any node of its cluster")
-
-func (c *client) nodesCommand() *cobra.Command {
-	return c.command("nodes", "Show all nodes", func(ctx context.Context, _ []string) error {
-		var nodes []server.Node
-		if err := c.call(ctx, http.MethodGet, "/cluster/nodes", nil, &nodes); err != nil || c.json {
-			return err
-		}
-		if len(nodes) == 0 {
-			return errNoNode
-		}
-		table := tabwriter.NewWriter(c.out, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(table, "ADDRESS\tROLE\tSTATE\tSLOTS\tKEYS\tMEMORY\tOPS/S\tLAG\tID")
-		for _, node := range nodes {
-			fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%.1f MB\t%d\t%s\t%s\n", node.Address, node.Role, stateOf(node),
-				node.SlotCount, node.Keys, float64(node.Memory)/(1<<20), node.Commands, lagOf(node), node.ID)
-		}
-		return table.Flush()
-	})
-}
-
-// stateOf is the state of a node as others see it or, if that is ok, as it reports it.
-func stateOf(node server.Node) string {
-	if node.State == "ok" && node.ClusterState != "" {
-		return printable(node.ClusterState)
-	}
-	return node.State
-}
-
-func lagOf(node server.Node) string {
-	switch {
-	case node.Lag == nil:
-		return "-"
-	case node.LinkUp != nil && !*node.LinkUp:
-		return "no link"
-	}
-	return fmt.Sprintf("%d B", *node.Lag)
 }
 
 func (c *client) moveCommand() *cobra.Command {
@@ -169,26 +116,42 @@ func (c *client) moveCommand() *cobra.Command {
 			migration.Moves = []server.Move{{Slots: args[0], To: to}}
 			return c.start(ctx, http.MethodPost, "/cluster/migration/start", migration, c.follow)
 		})
+	takeSlots(cmd, &to)
+	cmd.Flags().IntVar(&migration.KeysPerSecond, "keys-per-second", 0, "maximum number of keys per second; 0: no limit")
+	cmd.Flags().BoolVar(&migration.Hold, "hold", false,
+		"keep slots open after their last key has moved, until POST /cluster/migration/complete")
+	return c.starting(cmd)
+}
+
+func (c *client) assignCommand() *cobra.Command {
+	assignment := server.Assignment{}
+	cmd := c.command("assign SLOTS", "Give slots that have no owner to a primary",
+		func(ctx context.Context, args []string) error {
+			assignment.Slots = args[0]
+			return c.start(ctx, http.MethodPost, "/cluster/slots/assign", assignment, c.follow)
+		})
+	takeSlots(cmd, &assignment.To)
+	return c.starting(cmd)
+}
+
+// takeSlots makes a command take SLOTS --to NODE.
+func takeSlots(cmd *cobra.Command, to *string) {
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
-		if len(args) == 2 && to == "" && (isAddress(args[1]) || len(args[1]) == 40) {
+		if len(args) == 2 && *to == "" && (isAddress(args[1]) || len(args[1]) == 40) {
 			return fmt.Errorf("%s does not take %q\nDid you mean: %s %s --to %s", cmd.CommandPath(), args[1],
 				cmd.CommandPath(), args[0], args[1])
 		}
 		if err := cobra.ExactArgs(1)(cmd, args); err != nil {
 			return err
 		}
-		if to == "" {
+		if *to == "" {
 			return errors.New(
 				"--to is missing: the id or address of the primary that gets the slots, as in --to 127.0.0.1:7101")
 		}
 		_, err := topology.ParseSlots(args[0])
 		return err
 	}
-	cmd.Flags().StringVar(&to, "to", "", "id or address of the new owner")
-	cmd.Flags().IntVar(&migration.KeysPerSecond, "keys-per-second", 0, "maximum number of keys per second; 0: no limit")
-	cmd.Flags().BoolVar(&migration.Hold, "hold", false,
-		"keep slots open after their last key has moved, until POST /cluster/migration/complete")
-	return c.starting(cmd)
+	cmd.Flags().StringVar(to, "to", "", "id or address of the new owner")
 }
 
 // start sends a request that returns an operation, and watches that if watch is set.
@@ -200,14 +163,27 @@ func (c *client) start(ctx context.Context, method, path string, body any, watch
 	}
 	var op server.Operation
 	path = withQuery(path, map[string]bool{"force": c.force, "dry_run": c.dryRun})
-	if err := c.call(ctx, method, path, body, &op); err != nil || c.json {
+	if len(c.dropKeysOf) > 0 {
+		path = withParameter(path, "drop_keys_of", strings.Join(c.dropKeysOf, ","))
+	}
+	if err := c.call(ctx, method, path, body, &op); err != nil {
 		return err
 	}
-	if watch && !c.dryRun {
-		return c.watch(ctx, op.ID)
+	if c.dryRun {
+		return c.showDryRun(ctx, op)
 	}
-	c.show(op)
-	return nil
+	if !watch {
+		c.show(op)
+		return nil
+	}
+	op, err := c.watch(ctx, op)
+	if err != nil {
+		return err
+	}
+	if op.State == "paused" { // a script must not go on as if it were done
+		return outcome{fmt.Errorf("operation %s was paused: continue it with clusterspec ctl resume %[1]s", op.ID)}
+	}
+	return failure(op)
 }
 
 // knowsDryRuns returns an error if the controller is so old that it would carry out a dry run.
@@ -225,14 +201,19 @@ func (c *client) knowsDryRuns(ctx context.Context) error {
 // withQuery adds the parameters that are set to a path.
 func withQuery(path string, parameters map[string]bool) string {
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		if separator := "?"; parameters[name] {
-			if strings.Contains(path, "?") {
-				separator = "&"
-			}
-			path += separator + name + "=true"
+		if parameters[name] {
+			path = withParameter(path, name, "true")
 		}
 	}
 	return path
+}
+
+func withParameter(path, name, value string) string {
+	separator := "?"
+	if strings.Contains(path, "?") {
+		separator = "&"
+	}
+	return path + separator + name + "=" + url.QueryEscape(value)
 }
 
 func (c *client) rebalanceCommand() *cobra.Command {
@@ -262,7 +243,7 @@ func (c *client) drainCommand() *cobra.Command {
 // plan makes a plan, prints it, and carries it out unless this is a dry run.
 func (c *client) plan(ctx context.Context, wish server.Wish) error {
 	var plan server.Plan
-	if err := c.call(ctx, http.MethodPost, "/cluster/plans", wish, &plan); err != nil || c.json {
+	if err := c.call(ctx, http.MethodPost, "/cluster/plans", wish, &plan); err != nil {
 		return err
 	}
 	for _, move := range plan.Moves {
@@ -272,8 +253,7 @@ func (c *client) plan(ctx context.Context, wish server.Wish) error {
 		fmt.Fprintln(c.out, "nothing to move: the slots are already distributed this way")
 	}
 	if c.dryRun || plan.Slots == 0 {
-		c.showRisks(plan.Risks)
-		return nil
+		return c.showRisks(ctx, server.Operation{Risks: plan.Risks})
 	}
 	return c.start(ctx, http.MethodPost, "/cluster/plans/"+plan.ID+"/apply", nil, c.follow)
 }

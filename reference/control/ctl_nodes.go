@@ -2,6 +2,7 @@ package control
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -30,14 +31,32 @@ func (c *client) addCommand() *cobra.Command {
 	return c.starting(cmd)
 }
 
+func (c *client) replicateCommand() *cobra.Command {
+	primary := ""
+	cmd := c.command("replicate NODE", "Make a member without slots the replica of a primary",
+		func(ctx context.Context, args []string) error {
+			path := "/cluster/nodes/" + url.PathEscape(args[0]) + "/replicate"
+			return c.start(ctx, http.MethodPost, path, map[string]string{"replica_of": primary}, c.follow)
+		})
+	cmd.Args = cobra.MatchAll(cmd.Args, func(*cobra.Command, []string) error {
+		if primary == "" {
+			return errors.New("--of is missing: the id or address of the primary, as in --of 127.0.0.1:7101")
+		}
+		return nil
+	})
+	cmd.Flags().StringVar(&primary, "of", "", "id or address of its new primary")
+	return c.starting(cmd)
+}
+
 func (c *client) removeCommand() *cobra.Command {
-	drain, lost := false, false
+	drain := false
 	cmd := c.command("remove NODE", "Remove a node from the cluster", func(ctx context.Context, args []string) error {
-		path := withQuery("/cluster/nodes/"+url.PathEscape(args[0]), map[string]bool{"drain": drain, "lost": lost})
+		path := withQuery("/cluster/nodes/"+url.PathEscape(args[0]), map[string]bool{"drain": drain, "lost": c.lost})
 		return c.start(ctx, http.MethodDelete, path, nil, c.follow)
 	})
 	cmd.Flags().BoolVar(&drain, "drain", false, "move its slots to the other primaries first")
-	cmd.Flags().BoolVar(&lost, "lost", false, "give up the keys of a node that is down, and leave its slots unassigned")
+	cmd.Flags().BoolVar(&c.lost, "lost", false,
+		"give up the keys of a node that is down, and leave its slots unassigned")
 	return c.starting(cmd)
 }
 

@@ -55,7 +55,8 @@ func (o *ownController) read(cmd *cobra.Command) (err error) {
 		}
 	})
 	o.login.clusters, o.login.listen = o.seeds, "127.0.0.1:0"
-	o.config = server.Config{ID: "1", Listen: o.login.listen, Seeds: o.seeds, Log: slog.New(slog.DiscardHandler)}
+	o.config = server.Config{ID: "1", Listen: o.login.listen, Seeds: o.seeds, Log: slog.New(slog.DiscardHandler),
+		Check: o.login.check}
 	return errors.Join(err, o.login.checkAddresses(), o.login.readLogin(&o.config))
 }
 
@@ -86,11 +87,10 @@ func (c *client) withOwnController(ctx context.Context, run func(context.Context
 	if err := c.awaitReady(ctx); err != nil {
 		return err
 	}
-	err = run(ctx)
-	if unfinished := c.finish(lasting, ctx); err == nil || ctx.Err() != nil && unfinished != nil {
-		return unfinished
+	if err = run(ctx); err == nil || errors.As(err, new(outcome)) {
+		return err // the operation has ended, if there was one
 	}
-	return err
+	return c.finish(lasting, ctx, err)
 }
 
 // awaitReady waits until the controller has a leader and has reached the cluster.
@@ -108,20 +108,25 @@ func (c *client) awaitReady(ctx context.Context) (err error) {
 	return err
 }
 
-// finish waits until the operation of the command has ended, and cancels it once wanted ends.
-func (c *client) finish(ctx, wanted context.Context) error {
+// finish waits until the operation of a command that was cut short has ended, and cancels it once wanted ends. Without
+// an operation it returns the cause.
+func (c *client) finish(ctx, wanted context.Context, cause error) error {
 	for cancelled := false; ; time.Sleep(pollPeriod) {
 		var all []server.Operation
 		if err := c.fetch(ctx, http.MethodGet, "/operations", nil, &all); err != nil || len(all) == 0 {
-			return err
+			return cause
 		}
-		switch op := all[0]; {
-		case op.State == "cancelled":
-			return fmt.Errorf("interrupted: %s was cancelled after %d of %d slots",
-				op.Kind, op.SlotsMoved, op.TotalSlots)
-		case op.Ended != nil:
+		op := all[0]
+		if op.Ended != nil {
+			if err := c.call(ctx, http.MethodGet, "/operations/"+op.ID, nil, &op); err != nil {
+				return err
+			}
+			if c.show(op); op.State == "cancelled" {
+				return fmt.Errorf("interrupted: %w", failure(op))
+			}
 			return failure(op)
-		case wanted.Err() != nil && !cancelled:
+		}
+		if wanted.Err() != nil && !cancelled {
 			fmt.Fprintln(os.Stderr, "\ncancelling, once the open slots have moved")
 			cancelled = c.fetch(ctx, http.MethodPost, "/operations/"+op.ID+"/cancel", nil, nil) == nil
 		}

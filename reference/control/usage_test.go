@@ -34,6 +34,8 @@ func TestMisspeltCommandLines(t *testing.T) {
 		"ctl move 16384 --to 127.0.0.1:7101":  "no slot 16384",
 		"ctl rebalance --by colour":           "slots, keys, memory, load",
 		"ctl nodes --token-file absent":       "absent",
+		"ctl replicate OURS":                  "--of is missing",
+		"ctl assign 5":                        "--to is missing",
 		"ctl add 7100":                        "is not an address",
 		"ctl failover OURS --mode gently":     "planned, force, takeover",
 		"ctl nodes --cluster OURS":            "cannot be used with --cluster",

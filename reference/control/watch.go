@@ -2,6 +2,7 @@ package control
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,11 +11,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/server"
 )
 
@@ -27,112 +26,134 @@ func (c *client) operationsCommand() *cobra.Command {
 		Use: "operations [OPERATION]", Short: "Show operations and their progress", Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				args[0] = url.PathEscape(args[0])
+				return c.conclude(cmd.OutOrStdout(), c.showOperation(cmd.Context(), args[0], watch))
 			}
-			if len(args) == 1 && watch {
-				return c.watch(cmd.Context(), args[0])
-			}
-			if len(args) == 1 {
-				return c.start(cmd.Context(), http.MethodGet, "/operations/"+args[0], nil, false)
-			}
-			var all []server.Operation
-			if err := c.call(cmd.Context(), http.MethodGet, "/operations", nil, &all); err != nil || c.json {
-				return err
-			}
-			for _, op := range slices.Backward(all) {
-				if active := op.Ended == nil; watch && active {
-					if err := c.watch(cmd.Context(), op.ID); err != nil {
-						return err
-					}
-				} else {
-					fmt.Fprintln(c.out, describe(op))
-					c.showWarnings(op)
-				}
-			}
-			return nil
+			return c.conclude(cmd.OutOrStdout(), c.showOperations(cmd.Context(), watch))
 		},
 	}
 	cmd.Flags().BoolVar(&watch, "watch", false, "show the progress until the operations end")
 	return cmd
 }
 
-// watch prints the progress of an operation until it ends. A failed operation is an error.
-func (c *client) watch(ctx context.Context, id string) error {
-	last := ""
-	for {
-		var op server.Operation
-		if err := c.call(ctx, http.MethodGet, "/operations/"+id, nil, &op); err != nil {
+// showOperation prints an operation. Only if it is watched is its failure an error.
+func (c *client) showOperation(ctx context.Context, id string, watch bool) error {
+	var op server.Operation
+	if err := c.call(ctx, http.MethodGet, "/operations/"+url.PathEscape(id), nil, &op); err != nil {
+		return err
+	}
+	if !watch {
+		c.show(op)
+		return nil
+	}
+	op, err := c.watch(ctx, op)
+	if err != nil {
+		return err
+	}
+	return failure(op)
+}
+
+// showOperations prints all operations. It is an error if one fails or gets cancelled while it is watched.
+func (c *client) showOperations(ctx context.Context, watch bool) (failures error) {
+	var all []server.Operation
+	if err := c.call(ctx, http.MethodGet, "/operations", nil, &all); err != nil {
+		return err
+	}
+	for _, op := range slices.Backward(all) {
+		if !watch || op.Ended != nil {
+			c.show(op)
+			continue
+		}
+		last, err := c.watch(ctx, op)
+		if err != nil {
 			return err
 		}
+		if op.State != "cancelling" || last.State != "cancelled" {
+			failures = errors.Join(failures, failure(last))
+		}
+	}
+	if watch { // for --json, which prints them as they are now
+		return errors.Join(failures, c.call(ctx, http.MethodGet, "/operations", nil, &all))
+	}
+	return nil
+}
+
+// watch prints the progress of an operation until it ends or waits for a person, and returns it as it is then. It
+// prints each warning when it appears, and the beginning of each again at the end.
+func (c *client) watch(ctx context.Context, op server.Operation) (server.Operation, error) {
+	last, warned, erase := "", map[string]bool{}, ""
+	if isTerminal(c.out) {
+		erase = "\r\x1b[K"
+	}
+	for op.Ended == nil && op.State != "paused" && op.State != "holding" {
+		for _, warning := range op.Warnings {
+			if !warned[warning] {
+				fmt.Fprintf(c.out, "%swarning: %s\n", erase, printable(warning))
+			}
+			warned[warning] = true
+		}
 		line := describe(op)
-		switch {
-		case isTerminal(c.out):
-			fmt.Fprintf(c.out, "\r\x1b[K%s", line)
-		case line != last:
+		if erase != "" {
+			fmt.Fprint(c.out, erase, line)
+		} else if line != last {
 			fmt.Fprintln(c.out, line)
 		}
 		last = line
-		if op.Ended != nil || op.State == "paused" || op.State == "holding" {
-			if isTerminal(c.out) {
-				fmt.Fprintln(c.out)
-			}
-			c.showWarnings(op)
-			return failure(op)
-		}
 		select {
 		case <-ctx.Done():
-			return ctx.Err()
+			return op, ctx.Err()
 		case <-time.After(pollPeriod):
 		}
+		var next server.Operation
+		if err := c.call(ctx, http.MethodGet, "/operations/"+url.PathEscape(op.ID), nil, &next); err != nil {
+			return op, err
+		}
+		op = next
 	}
+	fmt.Fprintln(c.out, erase+describe(op))
+	for _, warning := range op.Warnings {
+		const brief = 160
+		if runes := []rune(warning); warned[warning] && len(runes) > brief {
+			warning = string(runes[:brief]) + "... (see above)"
+		}
+		fmt.Fprintln(c.out, "warning:", printable(warning))
+	}
+	return op, nil
 }
 
-// failure is the error of a failed operation, or nil.
+// failure is the error of an operation that has failed or was cancelled, or nil.
 func failure(op server.Operation) error {
-	if op.State != "failed" {
-		return nil
+	switch {
+	case op.State == "failed":
+		return outcome{fmt.Errorf("operation %s failed: %s; %s", op.ID, inFlags(op.LastError), inFlags(op.Advice))}
+	case op.State == "cancelled" && op.TotalSlots > 0:
+		return outcome{fmt.Errorf("operation %s was cancelled after %d of %d slots", op.ID, op.SlotsMoved,
+			op.TotalSlots)}
+	case op.State == "cancelled":
+		return outcome{fmt.Errorf("operation %s was cancelled", op.ID)}
 	}
-	return fmt.Errorf("operation %s failed: %s; %s", op.ID, op.LastError, inFlags.Replace(op.Advice))
+	return nil
 }
 
-// show prints an operation, or what a dry run would do.
+// show prints an operation.
 func (c *client) show(op server.Operation) {
-	if op.State != "planned" {
-		fmt.Fprintln(c.out, describe(op))
-		c.showWarnings(op)
-		return
-	}
+	fmt.Fprintln(c.out, describe(op))
+	c.showWarnings(op)
+}
+
+// showDryRun prints what an operation would do.
+func (c *client) showDryRun(ctx context.Context, op server.Operation) error {
 	fmt.Fprintln(c.out, strings.TrimSpace("dry run: "+op.Kind+" "+op.Node))
 	for _, move := range op.Moves {
 		fmt.Fprintf(c.out, "to %s: slots %s\n", move.To, move.Slots)
 	}
 	c.showWarnings(op)
-	c.showRisks(op.Risks)
-}
-
-func (c *client) showRisks(risks []journal.Risk) {
-	for _, r := range risks {
-		fmt.Fprintf(c.out, "risk %s: %s\n", r.Kind, printable(r.Detail))
-	}
-	if len(risks) > 0 && !c.force {
-		fmt.Fprintln(c.out, "the controller refuses this without --force")
-	}
+	return c.showRisks(ctx, op)
 }
 
 func (c *client) showWarnings(op server.Operation) {
 	for _, warning := range op.Warnings {
 		fmt.Fprintln(c.out, "warning:", printable(warning))
 	}
-}
-
-// printable replaces control characters, so that the name of a key cannot control the terminal.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
-			return '?'
-		}
-		return r
-	}, text)
 }
 
 // describe is one line about an operation, with a progress bar.
@@ -148,7 +169,7 @@ func describe(op server.Operation) string {
 		line += fmt.Sprintf(", %s left", (time.Duration(*op.SecondsLeft+1) * time.Second).Truncate(time.Second))
 	}
 	if op.LastError != "" {
-		line += ": " + printable(op.LastError)
+		line += ": " + inFlags(op.LastError)
 	}
 	return line
 }
