@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 		browsertest.Main(m)
 	}
 	root := &cobra.Command{Use: "clusterspec", SilenceUsage: true, SilenceErrors: true}
-	root.AddCommand(control.Command("test"), control.Ctl())
+	root.AddCommand(control.Check(checkMemory).Command("test", nil), control.Check(checkMemory).Ctl(nil))
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "clusterspec:", err)
 		os.Exit(1)
