@@ -8,10 +8,12 @@ import (
 
 	"github.com/clusterspec/clusterspec/bench/duet"
 	"github.com/clusterspec/clusterspec/bench/result"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // Inconclusive gates are measured again, adding rounds; decided ones are not.
 func TestRunRepeatsUndecidedGates(t *testing.T) {
+	needs.Program(t, "redis-server")
 	// the true ratio is 1, exactly at the bound
 	atBound := Gate{Name: "at the bound", Series: "get-p16", Metric: duet.Throughput, IsRatio: true,
 		Bound: Bound{AtLeast, 1 / (1 - slack)}}
@@ -54,6 +56,7 @@ func TestRunRepeatsUndecidedGates(t *testing.T) {
 
 // If the run ends early, gates that were not measured are inconclusive.
 func TestInterruptedRun(t *testing.T) {
+	needs.Program(t, "redis-server")
 	ctx, cancel := context.WithCancel(t.Context())
 	r := &result.Result{Environment: result.NewEnvironment()}
 	gate := Gate{Name: "kept", Figure: "work/slot-trips", Bound: Bound{Exactly, 7}}

@@ -155,6 +155,7 @@ func TestClusterInParts(t *testing.T) {
 }
 
 func leavesNothingBehind(t *testing.T, signal os.Signal, cmd *exec.Cmd) {
+	needs.Program(t, "redis-cli") // before the cluster starts, since a skip would leave it running
 	dir := t.TempDir()
 	cmd.Env = append(os.Environ(), "TMPDIR="+dir)
 	addrs := runCluster(t, cmd)
