@@ -374,7 +374,11 @@ func setStage(t *testing.T, spec string) *stage {
 		t.Fatal(err)
 	}
 	s.await(t, "widow", "CLUSTER NODES", "disconnected")
-	s.level = wire.ParseInfo(s.do(t, "lone", "INFO server"))["redis_version"]
+	info := wire.ParseInfo(s.do(t, "lone", "INFO server"))
+	if version := info["valkey_version"]; version != "" {
+		needs.Package("Redis").Tried(t, fmt.Errorf("redis-server is Valkey %s, which has other errors", version))
+	}
+	s.level = info["redis_version"]
 	s.makeOrphan(t, nodes["orphan"])
 	if err := os.RemoveAll(s.dir(t, "homeless")); err != nil {
 		t.Fatal(err)

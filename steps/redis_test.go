@@ -51,7 +51,8 @@ func TestOraclePasses(t *testing.T) {
 	if counts := report.Counts(); counts[reports.Pass] != len(report.Cases) || len(report.Cases) < len(ids) {
 		t.Errorf("%v of %d", counts, len(report.Cases))
 	}
-	if got := report.Targets[0]; got.Server != "redis" || got.Name != "redis-server "+got.Version {
+	if got := report.Targets[0]; got.Server != "redis" && got.Server != "valkey" ||
+		got.Name != "redis-server "+got.Version {
 		t.Errorf("%+v", got)
 	}
 }

@@ -1,11 +1,13 @@
 package steps
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -15,6 +17,9 @@ func TestTimelineOfAScenario(t *testing.T) {
 		Options{Features: features.FS, Targets: []target.Target{redisServer(t)}, IDs: []string{"partition/frames/14"}})
 	if err != nil {
 		t.Fatal(err)
+	}
+	if report.Targets[0].Server == "valkey" {
+		needs.Package("Redis").Tried(t, errors.New("redis-server is Valkey, of which the timeline has no PUBLISH"))
 	}
 	line := report.Results[0].Timeline
 	if report.Results[0].Verdict != reports.Pass {

@@ -39,7 +39,8 @@ func TestExistingClusters(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Nodes != 1 || s.Server != "redis" || s.CPU() != nil || !strings.HasPrefix(s.Name, "addr:") {
+	if s.Nodes != 1 || s.Server != "redis" && s.Server != "valkey" || s.CPU() != nil ||
+		!strings.HasPrefix(s.Name, "addr:") {
 		t.Errorf("%+v", s.Target)
 	}
 	if err := s.Close(); err != nil {

@@ -23,6 +23,27 @@ import (
 // patience is the timeout for starting and for replies.
 const patience = 2 * time.Minute
 
+var realRedis = needs.Thing{Name: "Redis 7.0 or later", Remedy: "put its redis-server first on PATH"}
+
+var installedIsRedis = sync.OnceValue(func() error {
+	out, err := exec.Command("redis-server", "--version").Output()
+	if err != nil {
+		return nil // starting it fails too, with a better message
+	}
+	return checkVersion(string(out))
+})
+
+// checkVersion returns an error unless the output of --version is that of a Redis with which tests can compare. Some
+// systems install Valkey as redis-server; it has other defaults and errors.
+func checkVersion(output string) error {
+	var major int
+	if _, err := fmt.Sscanf(output, "Redis server v=%d.", &major); err != nil || major < 7 {
+		version, _, _ := strings.Cut(output, " sha=")
+		return fmt.Errorf("redis-server is %q", version)
+	}
+	return nil
+}
+
 // Server is a redis-server that is stopped at the end of its test.
 type Server struct {
 	// Port is the client port on 127.0.0.1, BusPort the port of the cluster bus in cluster mode.
@@ -39,7 +60,7 @@ type Server struct {
 
 // Start runs the redis-server on PATH with command line options, and waits until it replies. Unless the options start
 // with a configuration file, it saves nothing and listens on 127.0.0.1 only. If the test fails, the end of the log is
-// shown. Without a redis-server, the test is skipped.
+// shown. Without a redis-server, or if that is Valkey or older than 7.0, the test is skipped.
 func Start(t testing.TB, options ...string) *Server {
 	t.Helper()
 	s, err := Try(t, t.TempDir(), options...)
@@ -54,6 +75,9 @@ func Start(t testing.TB, options ...string) *Server {
 func Try(t testing.TB, dir string, options ...string) (*Server, error) {
 	t.Helper()
 	needs.Program(t, "redis-server")
+	if os.Getenv("CLUSTERSPEC_RECORD") == "" { // the replies of any server can be recorded
+		realRedis.Tried(t, installedIsRedis())
+	}
 	const attempts = 5 // another process may take a port before the server binds it
 	var err error
 	for range attempts {

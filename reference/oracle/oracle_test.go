@@ -14,3 +14,14 @@ func TestAnotherServerOnThePortIsNotTakenForOurs(t *testing.T) {
 		t.Errorf("starting on a port that is taken: %v", err)
 	}
 }
+
+func TestServersToCompareWith(t *testing.T) {
+	for output, want := range map[string]bool{
+		"Redis server v=7.0.15": true, "Redis server v=255.255.255": true, "Redis server v=6.0.16": false,
+		"Valkey server v=9.1.0": false, "Server v=7.2.7": false,
+	} {
+		if err := checkVersion(output + " sha=00000000:0\n"); (err == nil) != want {
+			t.Errorf("%s: %v", output, err)
+		}
+	}
+}
