@@ -72,14 +72,14 @@ func TestCtlNamesWhatAccepts(t *testing.T) {
 		"GET /cluster/nodes/b:1":                                  `{"id": "b"}`,
 		"DELETE /cluster/nodes/b?dry_run=true&force=true":         lastCopy,
 		"DELETE /cluster/nodes/b?dry_run=true&drop_keys_of=b%3A1": lastCopy,
-		"DELETE /cluster/nodes/b": `{"status": 409, "detail": "\u001b POST /cluster/nodes/b/failover and the mode force, ` +
+		"DELETE /cluster/nodes/b": `{"status": 409, "detail": "\u001b fail over to b with the mode force, ` +
 			`or give these keys up with ?drop_keys_of=b"}`,
-		"POST /cluster/nodes/b/failover?dry_run=true":     `{"state": "planned", "risks": [{"kind": "not-ready"}]}`,
+		"POST /cluster/nodes/b/failover?dry_run=true":     `{"state": "planned", "risks": [{"firm": true}]}`,
 		"POST /operations/op-1/resume?drop_keys_of=a%2Cb": `{"id": "op-1", "state": "running"}`,
 		"GET /cluster/info":                               `{"nodes": 1, "strangers": ["a stranger answers at b:1"]}`,
 		"GET /cluster/nodes":                              `[{"id": "b"}]`,
 	})
-	ctl(t, "remove b"+at, false, "? clusterspec ctl failover b --mode force", "with --drop-keys-of b")
+	ctl(t, "remove b"+at, false, "? run clusterspec ctl failover b --mode force", "with --drop-keys-of b")
 	ctl(t, "remove b --dry-run --force"+at, true, "ctl failover b:1 --mode force", "without --drop-keys-of b\n")
 	ctl(t, "failover b --dry-run"+at, true, "whatever the flags")
 	ctl(t, "resume op-1 --drop-keys-of a --drop-keys-of b"+at, true, "running")

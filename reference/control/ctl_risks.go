@@ -39,9 +39,9 @@ func (c *client) showRisks(ctx context.Context, op server.Operation) error {
 	var firm, lacking []string
 	for _, risk := range op.Risks {
 		fmt.Fprintf(c.out, "risk %s: %s\n", printable(risk.Kind), inFlags(risk.Detail))
-		switch objection := (rule.Objection{Risk: risk, IsFirm: isFirm(risk, op)}); {
-		case !objection.Stands(given):
-		case objection.IsFirm:
+		switch {
+		case !rule.Stands(risk, given):
+		case risk.Firm:
 			firm = append(firm, risk.Kind)
 		case risk.DropKeysOf != "":
 			lacking = append(lacking, "--drop-keys-of "+risk.DropKeysOf)
@@ -58,15 +58,4 @@ func (c *client) showRisks(ctx context.Context, op server.Operation) error {
 		fmt.Fprintln(c.out, "the controller refuses this without", each(lacking, " "))
 	}
 	return nil
-}
-
-// isFirm reports whether nothing accepts a risk of an operation. The page has the same function.
-func isFirm(risk journal.Risk, op server.Operation) bool {
-	switch risk.Kind {
-	case rule.NotReady, rule.RecentElection, rule.LastCopy:
-		return risk.DropKeysOf == ""
-	case rule.Members:
-		return op.Kind != string(journal.Failover) && (op.Kind != string(journal.Remove) || len(op.Moves) > 0)
-	}
-	return false
 }

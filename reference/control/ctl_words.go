@@ -14,15 +14,11 @@ var inCommands = strings.NewReplacer(
 	"POST /cluster/plans", "clusterspec ctl rebalance",
 	"GET /cluster/nodes", "clusterspec ctl nodes", "GET /operations", "clusterspec ctl operations")
 
-var (
-	failoverRoute  = regexp.MustCompile(`POST /cluster/nodes/(\S+)/failover and the mode (\w+)`)
-	failoverAdvice = regexp.MustCompile(`fail over to (\S+) with the mode (\w+)`)
-)
+var failoverAdvice = regexp.MustCompile(`fail over to (\S+) with the mode (\w+)`)
 
 // inFlags translates a text of the API for the terminal.
 func inFlags(text string) string {
-	const failover = "clusterspec ctl failover $1 --mode $2"
-	text = failoverAdvice.ReplaceAllString(failoverRoute.ReplaceAllString(text, failover), "run "+failover)
+	text = failoverAdvice.ReplaceAllString(text, "run clusterspec ctl failover $1 --mode $2")
 	return printable(inCommands.Replace(text))
 }
 

@@ -14,10 +14,13 @@ import (
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/access/accesstest"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // TestFindings causes each finding on a real cluster and expects no other, then follows its advice.
 func TestFindings(t *testing.T) {
+	needs.Program(t, program)
+	needs.Program(t, "redis-cli")
 	var all sync.WaitGroup // they mostly wait, so there may be more than -parallel allows
 	for name, stories := range map[string]func(*testing.T){
 		"options": optionStories, "replicas": replicaStories, "places": placeStories, "nodes": nodeStories,

@@ -20,6 +20,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reference/control"
 	"github.com/clusterspec/clusterspec/reports"
 )
@@ -79,6 +80,8 @@ const first, second, third = "{b}", "{c}", "{a}"
 
 func startCluster(t *testing.T, ctx context.Context, spec string, nodes int) *testCluster {
 	t.Helper()
+	needs.Program(t, program)
+	needs.Program(t, "redis-cli") // for the commands of findings
 	server, err := catalog.Parse(spec, target.Env{})
 	if err != nil {
 		t.Fatal(err)
@@ -86,7 +89,7 @@ func startCluster(t *testing.T, ctx context.Context, spec string, nodes int) *te
 	started, err := server.Start(ctx,
 		target.Topology{Nodes: nodes, Options: map[string]string{target.NodeTimeoutOption: nodeTimeout}})
 	if err != nil {
-		t.Fatal("this test needs redis-server on PATH: ", err)
+		t.Fatal(err)
 	}
 	t.Cleanup(func() { started.Close() })
 	c := &testCluster{T: t, ctx: ctx, nodes: slices.Clone(started.Nodes()), ask: []int{0}, values: map[place]string{}}

@@ -111,6 +111,7 @@ type Risk struct {
 	Detail string `json:"detail"`
 	// DropKeysOf is set if keys would be lost.
 	DropKeysOf string `json:"drop_keys_of,omitempty" doc:"Id of the node whose keys would be lost; force does not accept that, only drop_keys_of with this id"`
+	Firm       bool   `json:"firm,omitempty" doc:"Nothing accepts it: it has to be corrected"`
 }
 
 // Controller is a member of the group.

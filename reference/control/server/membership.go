@@ -10,6 +10,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -220,9 +221,8 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 		replicas := slices.DeleteFunc(seen.Replicas(node.ID), isEmpty)
 		if len(replicas) > 0 && in.DropKeysOf == "" {
 			return nil, newProblem(http.StatusConflict, fmt.Sprintf(
-				"%s owns %d slots and does not answer; its replica %s has their keys: wait until it takes over, or "+
-					"start that with POST /cluster/nodes/%s/failover and the mode force",
-				seen.Name(node.ID), slots.Count(), replicas[0].Address, replicas[0].ID))
+				"%s owns %d slots and does not answer; its replica has their keys, and may yet take over; %s",
+				seen.Name(node.ID), slots.Count(), rule.Rescue(seen, slices.MaxFunc(replicas, byRecency))))
 		}
 		if !in.Lost {
 			return nil, newProblem(http.StatusConflict, fmt.Sprintf(

@@ -164,11 +164,10 @@ func (c *Controller) makePlan(ctx context.Context, in *struct{ Body Wish }) (*Pl
 	now := time.Now().UTC()
 	made := &journal.Plan{ID: "plan-" + strconv.FormatInt(now.UnixNano(), 36), Tag: seen.Tag(), Created: now,
 		Moves: movesOf(seen, moves)}
-	objections, _, err := c.examine(ctx, seen, journal.Spec{Kind: journal.Migrate, Moves: made.Moves})
+	made.Risks, _, err = c.examine(ctx, seen, journal.Spec{Kind: journal.Migrate, Moves: made.Moves})
 	if err != nil {
 		return nil, err
 	}
-	made.Risks = risksOf(objections)
 	if _, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Plan: made}); err != nil {
 		return nil, problemOf(err)
 	}

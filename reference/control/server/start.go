@@ -46,7 +46,7 @@ func (c *Controller) start(
 		now := time.Now().UTC()
 		planned := operationOf(&journal.Operation{Spec: spec, State: "planned", By: actor(ctx), Created: now,
 			Changed: now, Warnings: warnings})
-		planned.Risks = risksOf(objections)
+		planned.Risks = objections
 		return &Accepted{Status: http.StatusOK, Body: planned}, nil
 	}
 	if err := refuse(objections, spec); err != nil {
@@ -87,13 +87,6 @@ func refuse(objections []rule.Objection, spec journal.Spec) error {
 	return nil
 }
 
-func risksOf(objections []rule.Objection) (risks []journal.Risk) {
-	for _, objection := range objections {
-		risks = append(risks, objection.Risk)
-	}
-	return risks
-}
-
 // repeats reports whether the Idempotency-Key was used before. The cluster may then be as the request wants it already.
 func (c *Controller) repeats(key string) (seen bool) {
 	c.agreement.read(func(j *journal.Journal) { _, seen = j.Keys[key] })
@@ -124,9 +117,7 @@ func (c *Controller) examine(
 	for step := range work.Examine(spec, seen, &found) {
 		step.Replies, step.Err = c.nodes.read(ctx, step)
 	}
-	for _, risk := range found.Risks {
-		objections = append(objections, rule.Objection{Risk: risk})
-	}
+	objections = append(objections, found.Risks...)
 	if found.Err != nil && len(rule.Standing(objections, spec)) == 0 {
 		err = newProblem(http.StatusServiceUnavailable, "the risks could not be checked: "+found.Err.Error())
 	}

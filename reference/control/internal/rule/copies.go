@@ -56,10 +56,10 @@ func (v *View) keysOf(node *topology.Member) string {
 	return keys
 }
 
-// rescue says how a replica's keys are served again.
-func (v *View) rescue(replica *topology.Member) string {
+// Rescue says how a replica's keys are served again.
+func Rescue(seen *topology.Cluster, replica *topology.Member) string {
 	mode := "takeover"
-	if Electable(v.Cluster, replica) == nil && !v.SlotsOf(replica.Primary).Empty() {
+	if Electable(seen, replica) == nil && !seen.SlotsOf(replica.Primary).Empty() {
 		mode = "force"
 	}
 	return fmt.Sprintf("to serve them, fail over to %s with the mode %s", replica.Address, mode)
@@ -85,7 +85,7 @@ func (c *check) erase(node *topology.Member) {
 		}
 	case !isUp(primary):
 		c.lose(LastCopy, node, "%s has the last copy of %s, since its primary is down; %s", node.Address,
-			c.keysOf(node), c.rescue(node))
+			c.keysOf(node), Rescue(c.Cluster, node))
 	case primary.Stats.Keys < node.Stats.Keys:
 		c.lose(LastCopy, node, "%s has %s, and its primary %s has other data with %d keys, as after a restart",
 			node.Address, c.keysOf(node), primary.Address, primary.Stats.Keys)
@@ -147,7 +147,8 @@ func (c *check) assign(target *topology.Member, slots topology.Slots) {
 		case node.IsPrimary():
 			c.lose(LastCopy, node, "%s still serves %s", node.Address, c.keysOf(node))
 		default:
-			c.lose(LastCopy, node, "%s has the last copy of %s; %s", node.Address, c.keysOf(node), c.rescue(node))
+			c.lose(LastCopy, node, "%s has the last copy of %s; %s", node.Address, c.keysOf(node),
+				Rescue(c.Cluster, node))
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (c *check) failover(replica *topology.Member, mode string) {
 			replica.Address, primary.Address)
 	default:
 		c.refuse(NotReady, "a planned failover needs the primary of %s, which is down and has had %s; %s",
-			replica.Address, c.keysOf(replica), c.rescue(replica))
+			replica.Address, c.keysOf(replica), Rescue(c.Cluster, replica))
 	}
 }
 

@@ -42,17 +42,14 @@ const (
 )
 
 // Objection is a reason against a step. Force overrules it, unless it is firm or names a node in DropKeysOf.
-type Objection struct {
-	journal.Risk
-	IsFirm bool
-}
+type Objection = journal.Risk
 
 // Stands reports whether an objection holds against what the user has accepted.
-func (o Objection) Stands(spec journal.Spec) bool {
+func Stands(o Objection, spec journal.Spec) bool {
 	if holder := o.DropKeysOf; holder != "" {
 		return !slices.Contains(spec.DropKeysOf, holder) && (spec.Mode != journal.Lost || spec.Node != holder)
 	}
-	return o.IsFirm || !spec.Force
+	return o.Firm || !spec.Force
 }
 
 // Refusal is the objections that stand against a step.
@@ -77,7 +74,7 @@ func (r Refusal) Advice() string {
 	force := false
 	for _, objection := range r {
 		switch {
-		case objection.IsFirm:
+		case objection.Firm:
 			return "Correct this first"
 		case objection.DropKeysOf == "":
 			force = true
@@ -97,7 +94,7 @@ func (r Refusal) Advice() string {
 
 // Standing returns the objections that hold against what the user has accepted.
 func Standing(objections []Objection, spec journal.Spec) Refusal {
-	return slices.DeleteFunc(slices.Clone(objections), func(o Objection) bool { return !o.Stands(spec) })
+	return slices.DeleteFunc(slices.Clone(objections), func(o Objection) bool { return !Stands(o, spec) })
 }
 
 // Check returns all objections to some steps.
@@ -149,15 +146,15 @@ func (c *check) add(objection Objection) {
 
 // risk adds an objection that force overrules.
 func (c *check) risk(kind, format string, args ...any) {
-	c.add(Objection{Risk: journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...)}})
+	c.add(Objection{Kind: kind, Detail: fmt.Sprintf(format, args...)})
 }
 
 // refuse adds an objection that nothing overrules.
 func (c *check) refuse(kind, format string, args ...any) {
-	c.add(Objection{Risk: journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...)}, IsFirm: true})
+	c.add(Objection{Kind: kind, Detail: fmt.Sprintf(format, args...), Firm: true})
 }
 
 // lose adds an objection that only the name of the node with the keys overrules.
 func (c *check) lose(kind string, holder *topology.Member, format string, args ...any) {
-	c.add(Objection{Risk: journal.Risk{Kind: kind, Detail: fmt.Sprintf(format, args...), DropKeysOf: holder.ID}})
+	c.add(Objection{Kind: kind, Detail: fmt.Sprintf(format, args...), DropKeysOf: holder.ID})
 }
