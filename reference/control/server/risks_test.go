@@ -60,6 +60,42 @@ func TestRisks(t *testing.T) {
 	if risks := x.risks(assign, x.look()); !strings.HasPrefix(risks, "stray-keys: "+from.Addr()) {
 		t.Errorf("the risks of assigning slots with keys are %q", risks)
 	}
+	for _, slot := range tags {
+		from.Must("CLUSTER DELSLOTS %d", slot) // from 8.4 on, Redis counts no keys in them now
+	}
+	if risks := x.risks(assign, x.look()); !strings.HasPrefix(risks, "stray-keys: "+from.Addr()+" has 210 keys") {
+		t.Errorf("the risks of assigning slots that their owner has given up are %q", risks)
+	}
+}
+
+// TestRisksThatNodesHide has nodes that refuse CONFIG, have a module, or are full caches.
+func TestRisksThatNodesHide(t *testing.T) {
+	t.Parallel()
+	x := newTrial(t)
+	from, spare := x.servers[source], oracle.Start(t, "--cluster-enabled", "yes", "--maxmemory", "1kb")
+	from.Must("CONFIG SET maxmemory 1kb")
+	addReplica := journal.Spec{Kind: journal.AddNode, Address: spare.Addr(), ReplicaOf: x.idOf(source)}
+	if risks := x.risks(addReplica, x.look()); risks != "" {
+		t.Errorf("a replica with the maxmemory of its full primary has the risks %q", risks)
+	}
+
+	from.Must("CONFIG SET maxmemory 0 min-replicas-to-write 1")
+	from.Must("ACL SETUSER default -config|get")
+	remove := journal.Spec{Kind: journal.Remove, Node: x.idOf(replicaOf + source)}
+	x.until("the removal is a risk", func() bool { return strings.HasPrefix(x.risks(remove, x.look()), "writes: ") })
+
+	x.after = func(step *work.Step) {
+		if last := len(step.Commands) - 1; last >= 0 && step.Commands[last][0] == "MODULE" {
+			step.Replies[0].Text = "config_file:redis.conf\r\n"
+			step.Replies[last].List = []string{"[name search ver 1 path /modules/search.so args []]"}
+		}
+	}
+	for temporary, want := range map[bool]bool{false: true, true: false} {
+		configure := journal.Spec{Kind: journal.Rolling, Config: map[string]string{"hz": "9"}, Temporary: temporary}
+		if risks := x.risks(configure, x.look()); strings.HasPrefix(risks, "modules: ") != want {
+			t.Errorf("with a module, and temporary %v, the risks are %q", temporary, risks)
+		}
+	}
 }
 
 // TestRollingChangeThatDoesNotLast sets an option on nodes without a configuration file.
@@ -85,11 +121,12 @@ func TestVersionsThatCannotReadEachOther(t *testing.T) {
 		{"6.2.14", "7.0.15", true}, {"7.2.6", "7.0.15", false}, {"8.4.0", "7.4.1", true}, {"8.8.0", "8.6.1", false},
 		{"7.2.6", "valkey 9.1.0", true}, {"7.4.1", "valkey 9.1.0", false}, {"7.4.1", "valkey 8.1.7", false},
 		{"valkey 8.1.7", "7.2.6", true}, {"valkey 9.0.4", "valkey 8.1.7", false}, {"valkey 9.1.0", "8.8.0", false},
+		{"8.10.0", "8.8.0", false}, {"8.10.0", "8.10.1", true},
 	} {
 		seen := x.look()
 		seen.Node(x.idOf(source)).Stats.Version, seen.Node(x.idOf(target)).Stats.Version = c.from, c.to
 		risks := x.risks(x.move(), seen)
-		if (risks == "") != c.readable || !c.readable && !strings.HasPrefix(risks, "version") {
+		if (risks == "") != c.readable || !c.readable && !strings.Contains(risks, "read the RDB format") {
 			t.Errorf("from %s to %s the risks are %q", c.from, c.to, risks)
 		}
 	}
