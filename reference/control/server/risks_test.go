@@ -63,7 +63,7 @@ func TestRisks(t *testing.T) {
 	for _, slot := range tags {
 		from.Must("CLUSTER DELSLOTS %d", slot) // from 8.4 on, Redis counts no keys in them now
 	}
-	if risks := x.risks(assign, x.look()); !strings.HasPrefix(risks, "stray-keys: "+from.Addr()+" has 210 keys") {
+	if risks := x.risks(assign, x.look()); !strings.HasPrefix(risks, "stray-keys: "+from.Addr()+" has 420 keys") {
 		t.Errorf("the risks of assigning slots that their owner has given up are %q", risks)
 	}
 }

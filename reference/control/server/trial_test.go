@@ -29,6 +29,9 @@ const (
 // tags hash to slots of the source.
 var tags = map[string]int{"b": 3300, "f": 3168, "j": 3564}
 
+// keysPerSlot is more than the first MIGRATE takes.
+const keysPerSlot = 140
+
 // trial is one move, with the test in the place of the runner and the Raft group.
 type trial struct {
 	t       *testing.T
@@ -87,7 +90,7 @@ func newTrial(t *testing.T) *trial {
 		x.untilReplicated(primary)
 	}
 	for tag := range tags {
-		for i := range 70 { // more than one MIGRATE takes
+		for i := range keysPerSlot {
 			x.set(fmt.Sprintf("{%s}%d", tag, i))
 		}
 	}
@@ -282,15 +285,15 @@ func (x *trial) set(key string) {
 func (x *trial) work() {
 	for tag := range tags {
 		key := func(n int) string { return fmt.Sprintf("{%s}%d", tag, n) }
-		old := key(x.steps * 7 % 70)
+		old := key(x.steps * 7 % keysPerSlot)
 		if got, served := x.do("GET", old); served && got.Text != x.values[old] && (got.Text != "" || !x.unguarded) {
 			x.t.Errorf("after step %d, %s is %q, and %q was acknowledged", x.steps, old, got.Text, x.values[old])
 		}
 		x.set(old)
 		if !x.unguarded || x.steps%8 == 0 { // fewer than the move takes away
-			x.set(key(70 + x.steps))
+			x.set(key(keysPerSlot + x.steps))
 		}
-		if unwanted := key((x.steps*7 + 3) % 70); !x.unguarded {
+		if unwanted := key((x.steps*7 + 3) % keysPerSlot); !x.unguarded {
 			if _, served := x.do("DEL", unwanted); served {
 				x.values[unwanted] = ""
 			}
@@ -336,7 +339,7 @@ func (x *trial) open() (slots topology.Slots) {
 
 func (x *trial) checkValues() {
 	x.t.Helper()
-	if len(x.values) < 3*70 {
+	if len(x.values) < 3*keysPerSlot {
 		x.t.Errorf("only %d keys were written", len(x.values))
 	}
 	for key, value := range x.values {
