@@ -10,11 +10,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
 // TestExamplesInDocs runs every curl and every clusterspec ctl of docs/control.md in order, with values for $NODE and
 // the page's other variables. The controller's user has exactly the permissions that the page lists.
 func TestExamplesInDocs(t *testing.T) {
+	needs.Program(t, "curl")
 	page, err := os.ReadFile("../../docs/control.md")
 	if err != nil {
 		t.Fatal(err)

@@ -55,7 +55,8 @@ func slotStories(t *testing.T, spec string) {
 		toldFirst = ""
 	}
 	var finish func()
-	if spec == server("") && !strings.HasPrefix(c.info(0, "redis_version"), "7.0") {
+	atomic := c.do(0, "COMMAND", "LIST", "FILTERBY", "PATTERN", "cluster|migrat*")
+	if spec == server("") && len(atomic.Items) > 0 {
 		c.tell(c.atomicStory())
 	}
 	c.tell(

@@ -86,12 +86,20 @@ func (c *check) erase(node *topology.Member) {
 	case !isUp(primary):
 		c.lose(LastCopy, node, "%s has the last copy of %s, since its primary is down; %s", node.Address,
 			c.keysOf(node), Rescue(c.Cluster, node))
-	case primary.Stats.Keys < node.Stats.Keys:
-		c.lose(LastCopy, node, "%s has %s, and its primary %s has other data with %d keys, as after a restart",
-			node.Address, c.keysOf(node), primary.Address, primary.Stats.Keys)
 	default:
-		c.risk(Unchecked, "%s has not synchronized with %s, so it is not known whether that has its %s", node.Address,
-			primary.Address, c.keysOf(node))
+		c.strand(node, primary)
+	}
+}
+
+// strand objects to the loss of a replica's keys, whose history is not that of its running primary. Only the number of
+// keys tells a primary that has restarted empty from one that has restarted with its files.
+func (c *check) strand(replica, primary *topology.Member) {
+	if primary.Stats.Keys < replica.Stats.Keys {
+		c.lose(LastCopy, replica, "%s has %s, and its primary %s has other data with %d keys, as after a restart; %s",
+			replica.Address, c.keysOf(replica), primary.Address, primary.Stats.Keys, Rescue(c.Cluster, replica))
+	} else {
+		c.risk(Unchecked, "%s has not synchronized with %s, so it is not known whether that has its %s",
+			replica.Address, primary.Address, c.keysOf(replica))
 	}
 }
 
@@ -179,18 +187,14 @@ func (c *check) send(target *topology.Member, change change) {
 	case !isUp(target) || !target.IsPrimary():
 		c.refuse(NotReady, "%s cannot take keys: it is down, or no primary", c.Name(target.ID))
 	}
-	if change.slots.Empty() {
-		return
-	}
-	// A shard that gives its last slot away follows the new owner, and drops what its primary did not have.
-	leaving := c.intent.Slots()
+	// The replicas of a source give up the keys of these slots, also those that their primary did not have.
 	for _, source := range c.Primaries() {
-		if source == target || source.Slots.And(change.slots).Empty() || !source.Slots.Without(leaving).Empty() {
+		if source == target || !source.Answers || source.Slots.And(change.slots).Empty() {
 			continue
 		}
 		for _, replica := range c.Replicas(source.ID) {
-			if replica.Stats.Keys > source.Stats.Keys && !c.Copies[replica.ID].IsSyncing && !c.covers(source, replica) {
-				c.erase(replica)
+			if replica.Stats.Keys > 0 && !c.Copies[replica.ID].IsSyncing && !c.covers(source, replica) {
+				c.strand(replica, source)
 			}
 		}
 	}

@@ -136,3 +136,18 @@ func TestOnlyItsNameGivesUpALastCopy(t *testing.T) {
 		t.Errorf("the objections to a command that the rule does not know are %q", got)
 	}
 }
+
+// From Redis 7.2 on, a replica deletes the keys of a slot that its primary has lost.
+func TestNoSlotLeavesAPrimaryThatLacksTheKeysOfItsReplica(t *testing.T) {
+	view := shard(t, "8.8.0")
+	target := topology.Node{ID: "c", Flags: []string{"master"}}
+	view.Nodes = append(view.Nodes, topology.Member{Node: target, Answers: true})
+	spec := journal.Spec{Force: true, Node: "c"}
+	if got := standing(view, spec, "c", "CLUSTER SETSLOT 5 IMPORTING a"); got != "" {
+		t.Errorf("the objections in a healthy shard are %q", got)
+	}
+	view.Node("a").Stats.Keys, view.Copies["a"] = 0, Copy{IsKnown: true, History: "since the restart"}
+	if got := standing(view, spec, "c", "CLUSTER SETSLOT 5 IMPORTING a"); got != LastCopy {
+		t.Errorf("the objections are %q", got)
+	}
+}
