@@ -52,7 +52,7 @@ func TestPageInABrowser(t *testing.T) {
 	}
 
 	// Only this node misses an owner, so all slots are assigned and all nodes answer.
-	cluster[2].Must("CLUSTER FORGET %s", idOf(cluster[0]))
+	cluster[2].Must("CLUSTER DELSLOTS 16383")
 	page.Ask(onPage + fmt.Sprintf(`await see("Some slots are not served", $("state"));
 		await see("%s reports cluster_state fail", $("troubles")); return "";`, cluster[2].Addr()))
 	c.kill()

@@ -70,7 +70,7 @@ func (n *nodes) look(ctx context.Context) (*sight, error) {
 			s.strangers = append(s.strangers, answer.Trouble)
 		}
 	}
-	n.keep(s, ours, troubles)
+	n.keep(s, answers, ours, troubles)
 	if len(s.Views) == 0 {
 		return s, fmt.Errorf("no node answers: %s", strings.Join(troubles, "; "))
 	}
@@ -110,6 +110,11 @@ func (n *nodes) known() []string {
 	for _, member := range n.last().Nodes {
 		if address := n.endpointOf(member.ID).address; isComplete(address) && !slices.Contains(addresses, address) {
 			addresses = append(addresses, address)
+		}
+	}
+	for _, answer := range n.lastSight().Forgotten {
+		if !slices.Contains(addresses, answer.Address) {
+			addresses = append(addresses, answer.Address)
 		}
 	}
 	if len(addresses) == 0 {
@@ -158,7 +163,7 @@ func (n *nodes) parse(text, address string) (*topology.View, error) {
 
 // keep gives a sight the cluster that its answers make up, and keeps it unless a later one was quicker. If nothing but
 // figures have changed, they are all that is merged.
-func (n *nodes) keep(s *sight, ours []rule.Answer, troubles []string) {
+func (n *nodes) keep(s *sight, all, ours []rule.Answer, troubles []string) {
 	var answers []topology.Answer
 	var views []*topology.View
 	var asked []string
@@ -178,6 +183,13 @@ func (n *nodes) keep(s *sight, ours []rule.Answer, troubles []string) {
 		n.reading.Lock()
 		defer n.reading.Unlock()
 		n.reader.Forget(asked)
+	}
+	for _, answer := range all {
+		isMember := func(node topology.Node) bool { return s.Views[node.ID] != nil }
+		if answer.Stats.Keys > 0 && s.Views[answer.View.Self] == nil &&
+			slices.ContainsFunc(answer.View.Nodes, isMember) {
+			s.Forgotten = append(s.Forgotten, answer)
+		}
 	}
 	if !s.began.Before(n.sight.began) {
 		n.sight, n.merged = s, views

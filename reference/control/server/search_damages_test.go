@@ -1,6 +1,7 @@
 package server
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,12 @@ var damages = []damage{
 	{name: "primary dead and forgotten", strike: func(s *search, primary, _ *machine) {
 		s.killForGood(primary)
 		s.tellAll("CLUSTER FORGET " + primary.id)
+	}},
+	{name: "shard forgotten while it runs", strike: func(s *search, primary, replica *machine) {
+		for _, a := range slices.Concat(s.second, s.third) {
+			_, _ = s.ask(a, "CLUSTER FORGET %s", primary.id)
+			_, _ = s.ask(a, "CLUSTER FORGET %s", replica.id)
+		}
 	}},
 	{name: "primary dead, replica paused", settles: failureTakes, strike: func(s *search, primary, replica *machine) {
 		s.killForGood(primary)

@@ -81,8 +81,8 @@ func (silence) Printf(context.Context, string, ...any) {}
 
 const (
 	replicationTakes = 20 * time.Millisecond
-	// stepTakes is how long the nodes need for a step after their reply. A handshake takes two runs of their timers, and
-	// accepts any node at its address, which no controller can prevent.
+	// stepTakes is how long the nodes need for a step after their reply. A handshake takes two runs of their timers,
+	// and accepts any node at its address, which no controller can prevent.
 	stepTakes = 250 * time.Millisecond
 	// patience is how long an operation is waited for. One that is still held up by then is cancelled.
 	patience = 40 * time.Second

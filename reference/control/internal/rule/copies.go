@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -157,6 +158,14 @@ func (c *check) assign(target *topology.Member, slots topology.Slots) {
 		default:
 			c.lose(LastCopy, node, "%s has the last copy of %s; %s", node.Address, c.keysOf(node),
 				Rescue(c.Cluster, node))
+		}
+	}
+	for _, answer := range c.Forgotten {
+		own := answer.View.Node(answer.View.Self)
+		primary := answer.View.Node(cmp.Or(own.Primary, own.ID))
+		if primary != nil && !primary.Slots.And(slots).Empty() {
+			c.refuse(LastCopy, "the members have forgotten %s, which has %d keys of slots %.100s: have them meet it "+
+				"again, or stop it to give these up", answer.Address, answer.Stats.Keys, primary.Slots)
 		}
 	}
 }

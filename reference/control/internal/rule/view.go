@@ -13,6 +13,8 @@ import (
 type View struct {
 	*topology.Cluster
 	Copies map[string]Copy // by id, of the members that answer
+	// Forgotten has former members that no member lists any more, but that still list members, and have keys.
+	Forgotten []Answer
 
 	// The caller adds these for a step.
 	At          map[string]Answer // what the nodes at Addresses say
