@@ -57,6 +57,12 @@ var damages = []damage{
 		s.kill(replica)
 		s.start(replica)
 	}},
+	{name: "replica reset", strike: func(s *search, primary, replica *machine) {
+		_, _ = s.ask(replica, "CONFIG SET masteruser nobody masterauth wrong")
+		_, _ = s.ask(replica, "CLUSTER RESET SOFT")
+		_, _ = s.ask(replica, "CLUSTER MEET 127.0.0.1 %d", primary.port)
+		within(storm.NodeTimeout, func() bool { return s.says(replica, "OK", "CLUSTER REPLICATE "+primary.id) })
+	}, settles: storm.NodeTimeout},
 	{name: "replica loading", settles: time.Second, strike: func(s *search, _, replica *machine) {
 		s.kill(replica)
 		s.start(replica, "--key-load-delay", "100000")

@@ -47,12 +47,17 @@ var damages = []*damage{
 		c.killForGood()
 	}},
 	{name: "primary restarted, replica cut off", strike: func(c *crossing) {
+		for _, other := range c.replicasOf(c.shard) {
+			if other != c.follower { // or it would have the latest keys when they are noted, and then drop them itself
+				c.cutOff(other)
+			}
+		}
 		c.cutOffReplica()
 		c.try("node %s is killed", c.leader)
 		c.try("node %s is restarted", c.leader)
 	}},
 	{name: "replica empty", onlyBefore: true, strike: func(c *crossing) {
-		c.spoilLogin()
+		c.spoilLogin(c.follower)
 		c.emptyReplica()
 	}},
 	{name: "replica loading", onlyBefore: true, strike: func(c *crossing) {
@@ -129,16 +134,20 @@ func (c *crossing) killForGood() {
 }
 
 // spoilLogin keeps the replica from synchronizing again.
-func (c *crossing) spoilLogin() {
-	c.tell(c.follower, "CONFIG SET masteruser nobody")
-	c.tell(c.follower, "CONFIG SET masterauth wrong")
+func (c *crossing) spoilLogin(replica string) {
+	c.tell(replica, "CONFIG SET masteruser nobody")
+	c.tell(replica, "CONFIG SET masterauth wrong")
 }
 
 // cutOffReplica keeps the replica from its primary, which then gets further keys.
 func (c *crossing) cutOffReplica() {
-	c.spoilLogin()
-	c.tell(c.follower, "CLIENT KILL TYPE master")
+	c.cutOff(c.follower)
 	c.writeKeys(2 * notedKeys)
+}
+
+func (c *crossing) cutOff(replica string) {
+	c.spoilLogin(replica)
+	c.tell(replica, "CLIENT KILL TYPE master")
 }
 
 // emptyReplica makes the replica drop its keys and follow its primary anew.

@@ -18,10 +18,15 @@ func (v *View) covers(keeper, holder *topology.Member) bool {
 		return false
 	case holder.Stats.Keys == 0:
 		return true
-	case kept.History == held.History: // a primary is ahead, although it may have answered earlier
-		return keeper.IsPrimary() || keeper.Stats.Offset >= holder.Stats.Offset
+	case keeper.IsPrimary() && kept.History == held.History: // it is ahead, although it may have answered earlier
+		return true
+	case keeper.Stats.Keys == 0: // a reset or a failed synchronization drops the keys, and leaves their history
+		return false
+	case kept.History == held.History:
+		return keeper.Stats.Offset >= holder.Stats.Offset
 	}
-	return kept.Former == held.History && kept.FormerEnd >= holder.Stats.Offset
+	return (keeper.IsPrimary() || keeper.Stats.LinkUp) && kept.Former == held.History &&
+		kept.FormerEnd >= holder.Stats.Offset
 }
 
 // fellows returns the other members of a node's shard. A primary that has become a replica has taken its own along.

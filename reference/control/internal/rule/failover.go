@@ -37,14 +37,15 @@ func (c *check) failover(replica *topology.Member, mode string) {
 // overrule checks what another node of the shard loses to a replica that takes over without being synchronized.
 func (c *check) overrule(replica, other *topology.Member) {
 	own := c.Copies[replica.ID]
+	hasCopied := own.WasLinked && !own.IsSyncing && replica.Stats.Offset > own.FormerEnd
 	switch {
 	case other.Answers && c.covers(replica, other):
-	case other.Answers && own.IsKnown && c.Copies[other.ID].History == own.History:
+	case other.Answers && hasCopied && c.Copies[other.ID].History == own.History:
 		c.lose(LastCopy, other, "%s has %s, with %d bytes of writes that %s lacks", other.Address, c.keysOf(other),
 			other.Stats.Offset-replica.Stats.Offset, replica.Address)
 	case other.Answers:
 		c.lose(LastCopy, other, "%s has %s, which %s has not copied", other.Address, c.keysOf(other), replica.Address)
-	case own.IsKnown && !own.WasLinked && replica.Stats.Keys == 0:
+	case own.IsKnown && !hasCopied && replica.Stats.Keys == 0:
 		c.lose(LastCopy, other, "%s is empty, and %s would drop %s when it returns", replica.Address, c.Name(other.ID),
 			c.keysOf(other))
 	case !replica.Stats.LinkUp && c.mayRun(other):

@@ -137,6 +137,20 @@ func TestOnlyItsNameGivesUpALastCopy(t *testing.T) {
 	}
 }
 
+// A reset leaves the node's former history and offset, without a key.
+func TestAReplicaThatWasResetHasNothing(t *testing.T) {
+	view := shard(t, "valkey 9.1.0")
+	view.Node("a").Stats.Offset = 100
+	view.Node("b").Stats = topology.Stats{Offset: 100}
+	view.Copies["b"] = Copy{IsKnown: true, History: "its own", Former: "h", FormerEnd: 100, WasLinked: true}
+	for _, answers := range []bool{true, false} {
+		view.Node("a").Answers = answers
+		if got := standing(view, journal.Spec{Force: true}, "b", "CLUSTER FAILOVER FORCE"); got != LastCopy {
+			t.Errorf("if the primary answers (%v), the objections are %q", answers, got)
+		}
+	}
+}
+
 // From Redis 7.2 on, a replica deletes the keys of a slot that its primary has lost.
 func TestNoSlotLeavesAPrimaryThatLacksTheKeysOfItsReplica(t *testing.T) {
 	view := shard(t, "8.8.0")
