@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -16,9 +17,12 @@ import (
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
+// useProblems sets a variable of huma, which all controllers of a process share.
+var useProblems = sync.OnceFunc(func() { huma.NewError = newProblem })
+
 // handler is the whole API behind authentication.
 func (c *Controller) handler() http.Handler {
-	huma.NewError = newProblem
+	useProblems()
 	mux := http.NewServeMux()
 	config := huma.DefaultConfig("clusterspec control", c.config.Version)
 	config.DocsPath, config.SchemasPath, config.CreateHooks = "", "", nil

@@ -53,8 +53,8 @@ var damages = []damage{
 		s.start(primary)
 	}},
 	{name: "replica empty", strike: func(s *search, _, replica *machine) {
-		replica.options = append(replica.options, "--masteruser", "nobody", "--masterauth", "wrong")
 		s.kill(replica)
+		replica.options = append(replica.options, "--masteruser", "nobody", "--masterauth", "wrong")
 		s.start(replica)
 	}},
 	{name: "replica reset", strike: func(s *search, primary, replica *machine) {
