@@ -1,6 +1,7 @@
 package config
 
 import (
+	_ "embed"
 	"os"
 	"path/filepath"
 	"strings"
@@ -78,9 +79,12 @@ func TestRewrittenFileIsRead(t *testing.T) {
 	}
 }
 
+//go:embed testdata/packaged.conf
+var packagedFile []byte
+
 // TestStockFile parses a file like the redis.conf of a distribution, which spells out many defaults.
 func TestStockFile(t *testing.T) {
-	c, err := Parse([]string{"testdata/packaged.conf", "--port", "7000"}, os.ReadFile)
+	c, err := Parse([]string{"redis.conf", "--port", "7000"}, func(string) ([]byte, error) { return packagedFile, nil })
 	if err != nil {
 		t.Fatal(err)
 	}
