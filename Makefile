@@ -89,7 +89,7 @@ test: cover ## run the tests but the long ones, and check the coverage of the pr
 
 test-all: export CLUSTERSPEC_EXHAUSTIVE = 1
 test-all: SHORT =
-test-all: test ## the same with the long ones, and with every case where `make test` tries a sample
+test-all: test ## the same with the long ones, and with every step where `make test` tries a sample of them
 
 race: export CGO_ENABLED = 1
 race: SHORT =

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,7 +20,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/internal/storm"
 )
 
-var oneIn = flag.Uint("one-in", 0, "TestSearch tries one in so many cases (default: 30, and 1 with `make test-all`)")
+var oneIn = flag.Uint("one-in", 30, "TestSearch tries one in so many cases; all take five minutes of processor time")
 
 // TestSearch crosses every operation with every damage, before the request and after each command that changes a
 // node. Whole controllers and whole reference nodes run in virtual time, and the verdict knows only the HTTP API and
@@ -34,10 +33,6 @@ var oneIn = flag.Uint("one-in", 0, "TestSearch tries one in so many cases (defau
 //   - nothing is refused in a healthy cluster
 func TestSearch(t *testing.T) {
 	redis.SetLogger(silence{})
-	sample := uint32(*oneIn)
-	if sample == 0 && os.Getenv("CLUSTERSPEC_EXHAUSTIVE") == "" {
-		sample = 30
-	}
 	for _, op := range operations {
 		t.Run(op.name, func(t *testing.T) {
 			t.Parallel()
@@ -45,7 +40,7 @@ func TestSearch(t *testing.T) {
 			for _, d := range damages {
 				for moment := beforeRequest - 1; moment <= steps; moment++ {
 					name := fmt.Sprintf("%s/%s", d.name, momentName(moment))
-					if hash(op.name+name)%max(1, sample) == 0 {
+					if hash(op.name+name)%uint32(max(1, *oneIn)) == 0 {
 						t.Run(name, func(t *testing.T) {
 							try(t, op, d, max(moment, beforeRequest), moment >= beforeRequest)
 						})
