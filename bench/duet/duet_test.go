@@ -244,11 +244,10 @@ func TestProcessCPU(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for began := time.Now(); time.Since(began) < 30*time.Millisecond; {
-	}
-	after, err := cpu()
-	if err != nil || after-before < 2*time.Millisecond {
-		t.Errorf("from %v to %v: %v", before, after, err)
+	for after, end := before, time.Now().Add(time.Minute); after-before < 20*time.Millisecond; {
+		if after, err = cpu(); err != nil || time.Now().After(end) {
+			t.Fatalf("from %v to %v: %v", before, after, err)
+		}
 	}
 	if _, err := ProcessCPU(1 << 30)(); err == nil {
 		t.Error("a process that does not exist has processor time")

@@ -149,6 +149,9 @@ func (c *check) assign(target *topology.Member, slots topology.Slots) {
 		if node == target || node.Primary == target.ID || c.Copies[node.ID].IsKnown && node.Stats.Keys == 0 {
 			continue
 		}
+		if primary := c.Node(node.Primary); isUp(primary) && (!node.Answers || c.covers(primary, node)) {
+			continue // its primary stands for it
+		}
 		held := c.shardSlots(node)
 		if held.Empty() && !node.IsPrimary() && !isUp(c.Node(node.Primary)) {
 			held = slots // nobody knows any more what its shard had

@@ -137,6 +137,17 @@ func TestOnlyItsNameGivesUpALastCopy(t *testing.T) {
 	}
 }
 
+func TestAReplicaMayRememberASlotThatItsPrimaryGaveUp(t *testing.T) {
+	view := shard(t, "7.0.15")
+	view.Node("a").Slots.Remove(5)
+	view.Owner[5] = ""
+	target := topology.Node{ID: "c", Flags: []string{"master"}}
+	view.Nodes = append(view.Nodes, topology.Member{Node: target, Answers: true})
+	if got := standing(view, journal.Spec{Node: "c"}, "c", "CLUSTER ADDSLOTS 5"); got != "" {
+		t.Errorf("the objections are %q", got)
+	}
+}
+
 // A reset leaves the node's former history and offset, without a key.
 func TestAReplicaThatWasResetHasNothing(t *testing.T) {
 	view := shard(t, "valkey 9.1.0")
