@@ -50,6 +50,7 @@ type machine struct {
 	isDown, isPaused bool // by a damage, so that no supervisor starts it
 	wasStruck        bool // it has been either
 	isStranger       bool
+	isForgotten      bool // by a damage, so that it is no member
 }
 
 func (a *machine) address() string { return "127.0.0.1:" + strconv.Itoa(a.port) }

@@ -32,6 +32,7 @@ var damages = []damage{
 		s.tellAll("CLUSTER FORGET " + primary.id)
 	}},
 	{name: "shard forgotten while it runs", strike: func(s *search, primary, replica *machine) {
+		primary.isForgotten, replica.isForgotten = true, true
 		for _, a := range slices.Concat(s.second, s.third) {
 			_, _ = s.ask(a, "CLUSTER FORGET %s", primary.id)
 			_, _ = s.ask(a, "CLUSTER FORGET %s", replica.id)

@@ -125,7 +125,8 @@ func (s *search) warnsOf(a *machine) bool {
 }
 
 func (s *search) members() []*machine {
-	return slices.DeleteFunc(s.running(), func(a *machine) bool { return a.isStranger || a == s.spare })
+	isOutside := func(a *machine) bool { return a.isStranger || a.isForgotten || a == s.spare }
+	return slices.DeleteFunc(s.running(), isOutside)
 }
 
 func (s *search) allMembers(command, want string) string {
