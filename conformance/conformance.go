@@ -29,7 +29,7 @@ type Options struct {
 	IDs    []string
 	Tags   string
 	Levels []reports.Level
-	// Suite is "core" for the cluster protocol, "commands", "control", or "all", as the flag --suite.
+	// Suite is "compat", "core", "commands", "control" or "all", as the flag --suite.
 	Suite string
 	// Declaration is a file with known deviations and missing features; "" means none. Its selection of scenarios
 	// applies unless there is one here.
@@ -48,6 +48,8 @@ type Options struct {
 	// Form is a command that forms clusters for servers without CLUSTER MEET. Features is a folder with your own
 	// scenarios, which replace those of the suite. They are the flags --form and --features.
 	Form, Features string
+	// Adapter is a program that operates such a server, as the flag --adapter.
+	Adapter string
 	// Client is a client library that is judged on the target, as the flag --client; "" judges the target itself.
 	Client string
 	// ReportDir is the folder for the report; "" means none.
@@ -94,6 +96,10 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 	if err != nil {
 		t.Fatal(err)
 	}
+	adapters := catalog.Adapters{Form: o.Form, Adapter: o.Adapter, Owners: []string{spec}}
+	if err := adapters.Check(); err != nil {
+		t.Fatal(err)
+	}
 	var known *declaration.File
 	if o.Declaration != "" {
 		if known, err = declaration.Read(o.Declaration); err != nil {
@@ -111,7 +117,7 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 	}
 	const parallel = 2
 	options := steps.Options{
-		Targets: []target.Target{target.FormedBy(server, o.Form)}, Names: []string{name}, Features: files, IDs: o.IDs,
+		Targets: []target.Target{adapters.Apply(server)}, Names: []string{name}, Features: files, IDs: o.IDs,
 		Tags: o.Tags, Levels: o.Levels, Part: o.Suite, Require: o.Require, Retry: o.Retry, Clients: clients,
 		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed),
 		Suite: "go test", Command: []string{"go", "test"},

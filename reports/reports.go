@@ -68,6 +68,7 @@ const (
 
 // The parts of the suite.
 const (
+	SuiteCompat   = result.SuiteCompat
 	SuiteCore     = result.SuiteCore
 	SuiteCommands = result.SuiteCommands
 	SuiteControl  = result.SuiteControl

@@ -81,7 +81,11 @@ func (l *ledger) endScenario(w *world.World, views []reports.NodeView, broken er
 	e.result.Timeline = w.Timeline(e.result.Started)
 	if broken != nil {
 		e.failed = broken
-		e.result.Failure = e.evidence(&reports.Step{Keyword: "After", Text: "the scenario"}, broken)
+		step := &reports.Step{Keyword: "After", Text: "the scenario"}
+		if e.result.Wording = broken == error(w.Wording); e.result.Wording {
+			step = &e.result.Steps[w.WordingStep]
+		}
+		e.result.Failure = e.evidence(step, broken)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strconv"
 	"time"
 
@@ -34,7 +35,7 @@ type Options struct {
 	Tags   string
 	Levels []reports.Level
 	IDs    []string
-	// Part selects a part of the suite: "core", "commands" or "control". Empty means all.
+	// Part selects a part of the suite: "compat", "core", "commands" or "control". Empty means all.
 	Part string
 	// Rung selects one rung of the ladder, TopRung all rungs up to one: by position, name or id.
 	Rung, TopRung string
@@ -91,6 +92,11 @@ type Options struct {
 
 func (o *Options) rounds() int { return max(1, o.Repeat) }
 
+// checksWording reports whether the words of errors are checked, which have the level should.
+func (o *Options) checksWording() bool {
+	return o.Part != reports.SuiteCompat && (len(o.Levels) == 0 || slices.Contains(o.Levels, reports.Should))
+}
+
 // notify passes an event to Progress, if that is set.
 func (o *Options) notify(e reports.Event) {
 	if o.Progress != nil {
@@ -100,11 +106,12 @@ func (o *Options) notify(e reports.Event) {
 
 // plan has the selected scenarios, the ladder with their order, and the profiles of servers.
 type plan struct {
-	chosen    catalogue.Catalogue
-	ladder    *catalogue.Ladder
-	profiles  catalogue.Profiles
-	libraries []*driver.Library
-	coreSize  int // number of core cases of level must, selected or not
+	chosen     catalogue.Catalogue
+	ladder     *catalogue.Ladder
+	profiles   catalogue.Profiles
+	libraries  []*driver.Library
+	coreSize   int // number of core cases of level must, selected or not
+	compatSize int // the same for compat
 }
 
 // plan reads the features and selects scenarios.
@@ -133,6 +140,9 @@ func (o *Options) plan() (p plan, err error) {
 	for _, s := range all {
 		if s.Suite() == reports.SuiteCore && s.Level == reports.Must {
 			p.coreSize++
+		}
+		if s.IsIn(reports.SuiteCompat) && s.Level == reports.Must {
+			p.compatSize++
 		}
 	}
 	p.chosen, err = selection.Choose(all)

@@ -46,7 +46,7 @@ func (o *Options) newReport(p plan) *reports.Report {
 		Schema: reports.Schema, Suite: o.Suite, Command: o.Command, Started: time.Now(), Seed: o.Seed,
 		Host: reports.Host{OS: runtime.GOOS + "/" + runtime.GOARCH, Kernel: kernel(), CPU: cpu(),
 			Cores: runtime.NumCPU(), GoVersion: runtime.Version()},
-		Ladder: p.ladder.Rungs, CoreSize: p.coreSize,
+		Ladder: p.ladder.Rungs, CoreSize: p.coreSize, CompatSize: p.compatSize,
 	}
 }
 

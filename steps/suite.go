@@ -169,6 +169,7 @@ func (s *suite) newWorld(ctx context.Context, chosen *catalogue.Scenario) *world
 	o := world.Options{
 		Pool: s.pool, Scenario: chosen, Seed: s.options.Seed, ControllerFlags: s.options.ControllerFlags,
 		Library: s.library, Patience: cmp.Or(s.options.Patience, DefaultPatience),
+		ChecksWording: s.options.checksWording(),
 	}
 	_, o.OtherReplies = s.profile.For(chosen.ID)
 	if s.pool.IsOfOthers() {
@@ -182,7 +183,9 @@ func (s *suite) end(w *world.World, err error) {
 	w.EndSteps()
 	var broken error
 	if err == nil && s.library == nil {
-		broken = invariant.Check(w)
+		if broken = invariant.Check(w); broken == nil && w.Wording != nil {
+			broken = w.Wording
+		}
 	}
 	// after CONFIG REWRITE, the next restart would read what the scenario has set
 	if broken != nil || slices.Contains(w.Scenario.Needs, "config-file") {

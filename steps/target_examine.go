@@ -92,7 +92,7 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 		if err := checkConcurrentClients(ctx, node); err != nil {
 			return err
 		}
-		c.static = target.IsGiven(started)
+		c.static, c.report.Operations = target.IsGiven(started), operationsOf(started)
 		if c.missingCommands, err = findMissingCommands(ctx, probed, p.chosen); err != nil {
 			return err
 		}

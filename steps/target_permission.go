@@ -11,7 +11,7 @@ import (
 // permissionToFit returns the permission that a scenario needs on a shared cluster, and whether it can run on one of
 // any shape.
 func permissionToFit(s *catalogue.Scenario) (cluster.Permission, bool) {
-	if s.Shape.Nodes() == 0 || s.Shape.Strangers > 0 || s.Shape.Spares > 0 ||
+	if s.Shape.Nodes() == 0 || s.Shape.Strangers > 0 || s.Shape.Spares+s.Shape.Newcomers > 0 ||
 		s.Shape.Demands != (catalogue.Demands{}) || len(s.Needs) > 0 {
 		return cluster.Destructive, false
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/clusterspec/clusterspec/bench/result"
@@ -27,16 +28,20 @@ const phaseTimeout = 2 * time.Minute
 // play goes through all phases. If one fails, the phases before it still count.
 func (d *director) play(ctx context.Context) error {
 	for _, phase := range []struct {
-		name string
-		play func(context.Context) error
+		name   string
+		play   func(context.Context) error
+		elects bool
 	}{
-		{"steady", d.rest},
-		{"slots moving", d.moveSlots},
-		{"primary killed", d.killPrimary},
-		{"primary back", d.restartKilled},
-		{"rolling restart", d.restartAll},
-		{"steady again", d.rest},
+		{"steady", d.rest, false},
+		{"slots moving", d.moveSlots, false},
+		{"primary killed", d.killPrimary, true},
+		{"primary back", d.restartKilled, true},
+		{"rolling restart", d.restartAll, false},
+		{"steady again", d.rest, false},
 	} {
+		if phase.elects && !d.hasElections(ctx) {
+			continue
+		}
 		d.phases = append(d.phases, result.Phase{Name: phase.name, FromMillis: d.now()})
 		bounded, cancel := context.WithTimeout(ctx, phaseTimeout)
 		err := phase.play(bounded)
@@ -47,6 +52,16 @@ func (d *director) play(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// hasElections reports whether a replica can take over by itself, which needs Redis's cluster bus or one like it.
+func (d *director) hasElections(ctx context.Context) bool {
+	if !target.IsGiven(d.server.Cluster) {
+		return true
+	}
+	info, _ := rig.Info(ctx, d.server.Addrs[0], "CLUSTER", "INFO") // the next phase reports an error
+	sent := info["cluster_stats_messages_sent"]
+	return sent != "" && sent != "0"
 }
 
 func (d *director) now() int64             { return time.Since(d.begun).Milliseconds() }
@@ -73,16 +88,20 @@ func (d *director) rest(ctx context.Context) error {
 
 // moveSlots moves slots from the first primary to the second, one at a time, for a while.
 func (d *director) moveSlots(ctx context.Context) error {
-	mover, err := rig.NewMover(ctx, d.server.Addrs[0], d.server.Addrs[1])
-	if err != nil {
-		return err
+	move := d.moveByAdapter
+	if !target.OperatorOf(d.server.Cluster).Can(target.Move) {
+		mover, err := rig.NewMover(ctx, d.server.Addrs[0], d.server.Addrs[1])
+		if err != nil {
+			return err
+		}
+		defer mover.Close()
+		move = mover.Move
 	}
-	defer mover.Close()
 	d.mark(false, "slots move from %s to %s", d.node(0).Name(), d.node(1).Name())
 	begun, moved, slot := time.Now(), 0, 0
 	const half = wire.Slots / primaries / 2
 	for ; time.Since(begun) < d.options.Steady && slot < half; slot++ {
-		keys, err := mover.Move(ctx, slot)
+		keys, err := move(ctx, slot)
 		if err != nil {
 			return err
 		}
@@ -91,6 +110,29 @@ func (d *director) moveSlots(ctx context.Context) error {
 	d.mark(false, "%d slots with %d keys have moved", slot, moved)
 	d.fact("keys moved under load", float64(moved)/time.Since(begun).Seconds(), "keys/s")
 	return d.rest(ctx)
+}
+
+// moveByAdapter moves a slot, and returns how many keys of the load it has.
+func (d *director) moveByAdapter(ctx context.Context, slot int) (keys int, err error) {
+	slots := wire.SlotRange{From: slot, To: slot}
+	return keysBySlot()[slot], target.OperatorOf(d.server.Cluster).Move(ctx, slots, d.node(0), d.node(1))
+}
+
+// keysBySlot counts the keys of the load.
+var keysBySlot = sync.OnceValue(func() *[wire.Slots]int {
+	var counts [wire.Slots]int
+	for i := range keys {
+		counts[wire.SlotOf(fmt.Sprintf("key:%012d", i))]++
+	}
+	return &counts
+})
+
+// promote lets a replica take over from its primary.
+func (d *director) promote(ctx context.Context, primary, replica int) error {
+	if o := target.OperatorOf(d.server.Cluster); o.Can(target.Promote) {
+		return o.Promote(ctx, d.node(primary), d.node(replica))
+	}
+	return rig.Do(ctx, d.server.Addrs[replica], "CLUSTER", "FAILOVER")
 }
 
 // victim is the primary to kill. It has no part in moving slots.
@@ -151,7 +193,7 @@ func (d *director) restart(ctx context.Context, i int) error {
 	}
 	if partner := (i + primaries) % len(d.server.Addrs); d.isPrimary(i)(ctx) == nil {
 		d.mark(false, "%s fails over to %s", d.node(i).Name(), d.node(partner).Name())
-		if err := rig.Do(ctx, d.server.Addrs[partner], "CLUSTER", "FAILOVER"); err != nil {
+		if err := d.promote(ctx, i, partner); err != nil {
 			return err
 		}
 		if err := rig.Poll(ctx, d.isPrimary(partner)); err != nil {

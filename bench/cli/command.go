@@ -51,7 +51,7 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 		Example: "  clusterspec bench\n  clusterspec bench --target redis-server --target docker:valkey/valkey:8 " +
 			"--part serving --duration 60s\n  clusterspec bench --goals --only '^get-|moved'",
 		Args: func(cmd *cobra.Command, args []string) (err error) {
-			if o.Ways, err = connect.ways(); err != nil {
+			if o.Ways, err = connect.ways(o.Targets); err != nil {
 				return err
 			}
 			if chosen.goals && !cmd.Flags().Changed("target") {

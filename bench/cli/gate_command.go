@@ -99,7 +99,7 @@ func readGates(path string, builtIn []byte, parse func(string, []byte) ([]gate.G
 
 // check finds mistakes on the command line before anything is started.
 func (f *gateFlags) check() (err error) {
-	if f.Ways, err = f.connect.ways(); err != nil {
+	if f.Ways, err = f.connect.ways(f.Targets); err != nil {
 		return err
 	}
 	if err := checkTargets(f.Targets, f.Ways); err != nil {

@@ -29,6 +29,19 @@ func (s Shape) Slots(index int) wire.SlotRange {
 
 func (s Shape) nodes() int { return s.Primaries*(1+s.Replicas) + s.Spares }
 
+// parts returns the roles of the nodes, for targets that are given their topology.
+func (s Shape) parts() []target.Part {
+	all := make([]target.Part, s.nodes())
+	for i := range s.nodes() - s.Spares {
+		if i < s.Primaries {
+			all[i].Slots = []wire.SlotRange{s.Slots(i)}
+		} else {
+			all[i].ReplicaOf = target.Name(i % s.Primaries)
+		}
+	}
+	return all
+}
+
 // formingLimit limits the forming of a cluster. Redis waits for seconds before it serves clients and before the first
 // snapshot, even on a fast machine.
 const formingLimit = 90 * time.Second
@@ -38,7 +51,7 @@ const formingLimit = 90 * time.Second
 func StartCluster(ctx context.Context, spec string, shape Shape) (_ *Server, err error) {
 	nodeTimeout := strconv.FormatInt(shape.NodeTimeout.Milliseconds(), 10)
 	options := target.Merge(map[string]string{target.NodeTimeoutOption: nodeTimeout}, shape.Options)
-	s, err := launch(ctx, spec, target.Topology{Nodes: shape.nodes(), Options: options})
+	s, err := launch(ctx, spec, target.Topology{Nodes: shape.nodes(), Parts: shape.parts(), Options: options})
 	if err != nil {
 		return nil, err
 	}
@@ -60,6 +73,10 @@ func StartCluster(ctx context.Context, spec string, shape Shape) (_ *Server, err
 
 // form sets epochs and slots, introduces the nodes, and assigns replicas. Then it waits until all nodes are ready.
 func (s *Server) form(ctx context.Context, shape Shape) error {
+	isReady := func(ctx context.Context, addr string) error { return s.isReady(ctx, addr, shape) }
+	if target.IsGiven(s.Cluster) {
+		return s.Until(ctx, isReady)
+	}
 	for i, addr := range s.Addrs {
 		// makes the first snapshot start at once; servers that do not know the option refuse it
 		_, _ = target.Ask(ctx, addr, "CONFIG", "SET", "repl-diskless-sync-delay", "0")
@@ -91,7 +108,7 @@ func (s *Server) form(ctx context.Context, shape Shape) error {
 			return err
 		}
 	}
-	return s.Until(ctx, func(ctx context.Context, addr string) error { return s.isReady(ctx, addr, shape) })
+	return s.Until(ctx, isReady)
 }
 
 // addSlots returns the ADDSLOTS command, which every version knows.

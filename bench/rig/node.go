@@ -23,7 +23,7 @@ import (
 // own, started from this program: in this process it would share scheduler and garbage collector with the load
 // generator.
 func resolve(ctx context.Context, text string) (name string, t target.Target, err error) {
-	name, t, err = catalog.ParseNamed(text, env(ctx))
+	name, t, err = parse(ctx, text)
 	if err == nil && t.Kind() == "reference" {
 		t, err = ownProcess(t.Spec())
 	}
@@ -64,7 +64,7 @@ type localProcess interface{ PID() int }
 // StartNode starts one node that serves all slots. A cluster that is already running is used as it is, if destructive
 // allows it.
 func StartNode(ctx context.Context, spec string, destructive bool) (_ *Server, err error) {
-	s, err := launch(ctx, spec, target.Topology{Nodes: 1})
+	s, err := launch(ctx, spec, target.Topology{Nodes: 1, Parts: Shape{Primaries: 1}.parts()})
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func StartNode(ctx context.Context, spec string, destructive bool) (_ *Server, e
 				"allows this", s.Spec)
 	}
 	if !target.IsExisting(s.Cluster) && !servesKeys(s.Within(ctx), s.Addrs[0]) {
-		if err := serveAllSlots(s.Within(ctx), s.Addrs[0]); err != nil {
+		if err := serveAllSlots(s.Within(ctx), s.Addrs[0], target.IsGiven(s.Cluster)); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Spec, err)
 		}
 	}
@@ -177,11 +177,13 @@ func servesKeys(ctx context.Context, addr string) bool {
 	return Do(ctx, addr, "GET", "key:000000000000") == nil
 }
 
-// serveAllSlots assigns all slots to a single node, and waits until cluster_state is ok.
-func serveAllSlots(ctx context.Context, addr string) error {
+// serveAllSlots assigns all slots to a single node unless it was given them, and waits until cluster_state is ok.
+func serveAllSlots(ctx context.Context, addr string, given bool) error {
 	const limit = 20 * time.Second // Redis waits 2 s after its start; the rest is for slow machines
-	if err := Do(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
-		return err
+	if !given {
+		if err := Do(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
+			return err
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

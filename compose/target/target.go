@@ -51,7 +51,7 @@ type Topology struct {
 	// BusElsewhere sets bus ports that are not BusPortOffset above the client ports (cluster-port). A target that
 	// cannot is *Unavailable.
 	BusElsewhere bool
-	// Parts are the roles of the nodes, for targets that are given the topology; empty: each node stands alone.
+	// Parts are the roles of the first nodes, for targets that are given the topology. The others stand alone.
 	Parts []Part
 	// Names are the names of the nodes, for a target made of others; empty: A, B, and so on.
 	Names []string

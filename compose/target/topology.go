@@ -49,7 +49,7 @@ type Place struct {
 // Plan is a topology with addresses, in the order of the nodes.
 type Plan []Place
 
-// NewPlan combines the nodes' parts with their addresses. Without parts, each node stands alone and has no slots.
+// NewPlan combines the nodes' parts with their addresses. A node without a part stands alone and has no slots.
 func NewPlan(nodes []Node, parts []Part) Plan {
 	var plan Plan
 	for i, n := range nodes {
@@ -59,7 +59,7 @@ func NewPlan(nodes []Node, parts []Part) Plan {
 			Name: n.Name(), ID: fmt.Sprintf("%x", sha1.Sum([]byte(n.Addr()))),
 			Host: host, Port: number, BusPort: n.BusPort(), Role: "primary", Slots: [][2]int{},
 		}
-		if len(parts) > 0 {
+		if i < len(parts) {
 			for _, r := range parts[i].Slots {
 				p.Slots = append(p.Slots, [2]int{r.From, r.To})
 			}

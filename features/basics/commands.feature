@@ -6,7 +6,7 @@ Feature: Requests and replies
 
   Rule: Each request has one reply, in the order of the requests
 
-    @id:basics/ping/1 @must @core @harmless
+    @id:basics/ping/1 @must @core @compat @harmless
     Scenario: PING replies PONG
       Given a node that serves every slot
       Then "PING" sent to node A gives simple "PONG"
@@ -29,7 +29,7 @@ Feature: Requests and replies
         | ping    | simple "PONG" |
         | PiNg    | simple "PONG" |
 
-    @id:basics/pipeline/1 @must @core
+    @id:basics/pipeline/1 @must @core @compat
     Scenario: Pipelined requests are answered in order
       Given a node that serves every slot
       When a client sends to node A in one pipeline:
@@ -40,7 +40,7 @@ Feature: Requests and replies
         | SET first 2  | simple "OK"   |
         | GET first    | bulk "2"      |
 
-    @id:basics/pieces/1 @must @core
+    @id:basics/pieces/1 @must @core @compat
     Scenario: A request that arrives in two parts is answered once it is complete
       Given a node that serves every slot
       When a client sends the bytes "*2\r\n$4\r\nPING\r\n$5\r\nhe" to node A
@@ -57,7 +57,7 @@ Feature: Requests and replies
 
   Rule: GET returns the value of SET byte for byte until the key is overwritten, deleted or expired
 
-    @id:basics/get/1 @must @core
+    @id:basics/get/1 @must @core @compat
     Scenario: GET returns the value that SET has stored
       Given a node that serves every slot
       When a client sends to node A:
@@ -65,7 +65,7 @@ Feature: Requests and replies
         | SET hello world | simple "OK"  |
         | GET hello       | bulk "world" |
 
-    @id:basics/get/2 @must @core @harmless
+    @id:basics/get/2 @must @core @compat @harmless
     Scenario: GET of a missing key returns null, not an empty string
       Given a node that serves every slot
       Then "GET never-set" sent to node A gives null
@@ -97,7 +97,7 @@ Feature: Requests and replies
         | what is no text    | 3      | \\xff\\xfe\\x80          |
         | a reply            | 5      | +OK\\r\\n                |
 
-    @id:basics/get/8 @must @core
+    @id:basics/get/8 @must @core @compat
     Scenario Outline: A key can have any bytes: <what>
       Given a node that serves every slot
       When a client sends the bytes "*3\r\n$3\r\nSET\r\n$<length>\r\n<key>\r\n$1\r\n1\r\n" to node A
@@ -140,7 +140,7 @@ Feature: Requests and replies
       And another client sends "GET shared" to node A
       Then the reply is bulk "1"
 
-    @id:basics/del/1 @must @core
+    @id:basics/del/1 @must @core @compat
     Scenario: DEL deletes keys and returns how many of them existed
       Given a node that serves every slot
       When a client sends to node A:
@@ -160,7 +160,7 @@ Feature: Requests and replies
         | SET here 1  | simple "OK" |
         | EXISTS here | integer 1   |
 
-    @id:basics/incr/1 @must @core
+    @id:basics/incr/1 @must @core @compat
     Scenario: INCR increments a number and refuses a value that is not an integer
       Given a node that serves every slot
       When a client sends to node A:
@@ -171,7 +171,7 @@ Feature: Requests and replies
         | SET {n}word x  | simple "OK" |
         | INCR {n}word   | error "ERR value is not an integer or out of range" |
 
-    @id:basics/mget/1 @must @core
+    @id:basics/mget/1 @must @core @compat
     Scenario: MGET returns the values that MSET has stored, in the order of the requested keys
       Given a node that serves every slot
       When a client sends to node A:
@@ -203,7 +203,7 @@ Feature: Requests and replies
 
   Rule: An invalid command gets an error, and the connection stays usable
 
-    @id:basics/unknown/1 @must @core @harmless
+    @id:basics/unknown/1 @must @core @compat @harmless
     Scenario: An unknown command gets an error, and the connection stays usable
       Given a node that serves every slot
       When a client sends to node A:
@@ -211,7 +211,7 @@ Feature: Requests and replies
         | NO-SUCH-COMMAND hello  | an error that begins with "ERR" |
         | PING                   | simple "PONG"               |
 
-    @id:basics/unknown/2 @must @core @harmless
+    @id:basics/unknown/2 @must @core @compat @harmless
     Scenario: An error in a pipeline does not affect the other requests
       Given a node that serves every slot
       When a client sends to node A in one pipeline:

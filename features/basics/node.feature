@@ -7,7 +7,7 @@ Feature: A cluster of one node
 
   Rule: The slot of a key is the CRC-16 of the key, or of its hash tag, modulo 16384
 
-    @id:basics/keyslot/1 @must @core @harmless @cmd:cluster-keyslot
+    @id:basics/keyslot/1 @must @core @compat @harmless @cmd:cluster-keyslot
     Scenario Outline: CLUSTER KEYSLOT returns the right slot for <what>
       Given a node that serves every slot
       Then "CLUSTER KEYSLOT <key>" sent to node A gives integer <slot>
@@ -23,26 +23,26 @@ Feature: A cluster of one node
         | a key with braces in braces   | foo{{bar}}zap        | 4015  |
         | a key with a brace that stays open | {              | 4092  |
 
-    @id:basics/keyslot/2 @must @core @harmless @cmd:cluster-keyslot
+    @id:basics/keyslot/2 @must @core @compat @harmless @cmd:cluster-keyslot
     Scenario: CLUSTER KEYSLOT agrees with an independent CRC16 for 300 random keys
       Given a node that serves every slot
       Then CLUSTER KEYSLOT on node A agrees with an independent CRC16 for 300 random binary keys of up to 100 bytes
 
   Rule: A single node behaves like any node of a cluster
 
-    @id:basics/info/1 @must @core @harmless
+    @id:basics/info/1 @must @core @compat @harmless
     Scenario: INFO shows that cluster mode is enabled
       Given a node that serves every slot
       Then INFO cluster on node A says:
         | field           | value |
         | cluster_enabled | 1     |
 
-    @id:basics/slots/1 @must @core @harmless @cmd:cluster-slots
+    @id:basics/slots/1 @must @core @compat @harmless @cmd:cluster-slots
     Scenario: CLUSTER SLOTS of a single node lists all slots
       Given a node that serves every slot
       Then CLUSTER SLOTS on node A has the ranges 0-16383
 
-    @id:basics/slots/2 @must @core @harmless @cmd:cluster-slots
+    @id:basics/slots/2 @must @core @compat @harmless @cmd:cluster-slots
     Scenario: CLUSTER SLOTS shows the port of the node
       Given a node that serves every slot
       Then CLUSTER SLOTS on node A gives node A the port integer <A.port>
@@ -58,13 +58,13 @@ Feature: A cluster of one node
       And another client sends "CLUSTER SLOTS" to node A
       Then the reply is array [array [integer 0, integer 16383, array [anything, integer <A.port>, bulk "<A.id>", array []]]]
 
-    @id:basics/shards/1 @must @core @harmless @since:7.0 @cmd:cluster-shards
+    @id:basics/shards/1 @must @core @compat @harmless @since:7.0 @cmd:cluster-shards
     Scenario: CLUSTER SHARDS of a single node lists one shard
       Given a node that serves every slot
       Then "CLUSTER SHARDS" sent to node A gives array of 1
       And CLUSTER SHARDS on node A gives node A the role bulk "master"
 
-    @id:basics/modes/1 @must @core @harmless
+    @id:basics/modes/1 @must @core @compat @harmless
     Scenario Outline: <command> is accepted by a node without replicas
       Given a node that serves every slot
       Then "<command>" sent to node A gives simple "OK"
@@ -83,7 +83,7 @@ Feature: A cluster of one node
         | SELECT 0 | simple "OK"                     |
         | SELECT 1 | an error that begins with "ERR" |
 
-    @id:basics/crossslot/1 @must @core
+    @id:basics/crossslot/1 @must @core @compat
     Scenario: A command with keys in two slots gets CROSSSLOT, even if one node owns both slots
       Given a node that serves every slot
       When a client sends to node A:

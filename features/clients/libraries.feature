@@ -7,7 +7,7 @@ Feature: Client libraries
 
   Rule: A client that is configured with one node finds all others
 
-    @id:clients/find/1 @must @cmd:cluster-slots @cmd:command
+    @id:clients/find/1 @must @compat @cmd:cluster-slots @cmd:command
     Scenario Outline: <library> writes and reads keys of all slots
       Given a cluster of 3 primaries with 1 replica each
       And an application with <library> that knows only node B
@@ -24,7 +24,7 @@ Feature: Client libraries
         | phpredis   |
         | node-redis |
 
-    @id:clients/find/2 @must @cmd:cluster-slots @cmd:readonly
+    @id:clients/find/2 @must @compat @cmd:cluster-slots @cmd:readonly
     Scenario Outline: <library> reads from replicas
       Given a cluster of 3 primaries with 1 replica each
       And a cluster client writes 200 keys
@@ -43,7 +43,7 @@ Feature: Client libraries
 
   Rule: Clients of every library receive messages published on any node
 
-    @id:clients/publish/1 @must @cmd:publish @cmd:subscribe
+    @id:clients/publish/1 @must @compat @cmd:publish @cmd:subscribe
     Scenario Outline: An application with <library> receives what another one publishes
       Given a cluster of 3 primaries with 1 replica each
       And an application with <library> that knows only node A
@@ -82,7 +82,7 @@ Feature: Client libraries
         | phpredis   |
         | node-redis |
 
-    @id:clients/move/2 @must @cmd:migrate @cmd:cluster-setslot
+    @id:clients/move/2 @must @compat @cmd:migrate @cmd:cluster-setslot
     Scenario Outline: <library> loses no write while slots migrate
       Given a cluster of 3 primaries
       And an application with <library> that knows only node C
@@ -103,16 +103,15 @@ Feature: Client libraries
 
   Rule: Clients find the replica that took over
 
-    @id:clients/failover/1 @must @cmd:cluster-failover
+    @id:clients/failover/1 @must @compat @cmd:cluster-failover
     Scenario Outline: <library> loses no write in a manual failover
       Given a cluster of 3 primaries with 1 replica each
       And an application with <library> that knows only node A
       And the application writes 100 keys of slots 0-1000
       And every replica is in sync
       And the application writes to and reads from those slots, and tries again while one is not served
-      When a client sends "CLUSTER FAILOVER" to node A1
-      Then the reply is simple "OK"
-      And within 8 node timeouts every node names A1 as the owner of slot 866
+      When node A1 is promoted
+      Then within 8 node timeouts every node names A1 as the owner of slot 866
       When the clients stop
       Then a cluster client reads every one of the keys back
       And no client read an older value than one it had seen acknowledged

@@ -5,7 +5,7 @@ Feature: The slot of a key
 
   Rule: The slot of a key is the CRC-16 of its bytes, modulo 16384
 
-    @id:distribution/slot/1 @must @core @harmless @cmd:cluster-keyslot
+    @id:distribution/slot/1 @must @core @compat @harmless @cmd:cluster-keyslot
     Scenario: CLUSTER KEYSLOT returns the right slots for known keys
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -16,20 +16,20 @@ Feature: The slot of a key
         | CLUSTER KEYSLOT a         | integer 15495 |
         | CLUSTER KEYSLOT ""        | integer 0     |
 
-    @id:distribution/slot/2 @must @core @harmless @cmd:cluster-keyslot
+    @id:distribution/slot/2 @must @core @compat @harmless @cmd:cluster-keyslot
     Scenario: CLUSTER KEYSLOT agrees with an independent CRC16 for thousands of random keys
       Given a cluster of 3 primaries
       Then CLUSTER KEYSLOT on node B agrees with an independent CRC16 for 1000 random binary keys of up to 100 bytes
       And CLUSTER KEYSLOT on node B agrees with an independent CRC16 for 1000 random keys with braces in them
 
-    @id:distribution/slot/5 @must @core @harmless @cmd:cluster-keyslot
+    @id:distribution/slot/5 @must @core @compat @harmless @cmd:cluster-keyslot
     Scenario: The slot of a long key depends on all its bytes
       Given a cluster of 3 primaries
       Then CLUSTER KEYSLOT on node B agrees with an independent CRC16 for 100 random binary keys of up to 20000 bytes
 
   Rule: Only the bytes between the first { and the first } after it are hashed, if there are any
 
-    @id:distribution/slot/3 @must @core @harmless @cmd:cluster-keyslot
+    @id:distribution/slot/3 @must @core @compat @harmless @cmd:cluster-keyslot
     Scenario: CLUSTER KEYSLOT handles all edge cases of hash tags
       Given a cluster of 3 primaries
       When a client sends to node C:

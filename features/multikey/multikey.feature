@@ -8,7 +8,7 @@ Feature: Commands with several keys
 
   Rule: One command can use several keys with the same hash tag
 
-    @id:multikey/tags/1 @must @cmd:mset @cmd:mget @cmd:del
+    @id:multikey/tags/1 @must @compat @cmd:mset @cmd:mget @cmd:del
     Scenario: MSET, MGET, EXISTS, RENAME and DEL accept several keys with the same hash tag
       When a client sends to node A:
         | command                        | reply                              |
@@ -19,14 +19,14 @@ Feature: Commands with several keys
         | DEL {hello}b {hello}c {hello}d | integer 2                          |
         | UNLINK {hello}b                | integer 0                          |
 
-    @id:multikey/tags/2 @must @core @cmd:mget
+    @id:multikey/tags/2 @must @core @compat @cmd:mget
     Scenario: A command with several keys in one slot of another node gets MOVED
       When a client sends "MGET {foo}a {foo}b" to node A
       Then the reply is error "MOVED 12182 <C.addr>"
 
   Rule: A command with keys of different slots gets CROSSSLOT, even if one node owns all of them
 
-    @id:multikey/crossslot/1 @must
+    @id:multikey/crossslot/1 @must @compat
     Scenario Outline: <command> gets CROSSSLOT, because the keys are in two slots
       When a client sends "<command>" to node A
       Then the reply is error "CROSSSLOT Keys in request don't hash to the same slot"
@@ -58,12 +58,12 @@ Feature: Commands with several keys
         | SORT hello BY weight_*            | an error that begins with "ERR BY option of SORT denied in"       |
         | SORT hello GET name_*             | an error that begins with "ERR GET option of SORT denied in"      |
 
-    @id:multikey/crossslot/2 @must @core @cmd:mget
+    @id:multikey/crossslot/2 @must @core @compat @cmd:mget
     Scenario: A command with the same key twice does not get CROSSSLOT
       When a client sends "MGET hello hello" to node A
       Then the reply is array [null, null]
 
-    @id:multikey/crossslot/3 @must @core
+    @id:multikey/crossslot/3 @must @core @compat
     Scenario: A command gets CROSSSLOT even if only the last key is in another slot
       When a client sends to node A:
         | command                               | reply                                                         |
@@ -122,7 +122,7 @@ Feature: Commands with several keys
 
   Rule: A transaction runs on the node that has its keys, if all of them are in one slot
 
-    @id:multikey/multi/1 @must @core @cmd:multi @cmd:exec
+    @id:multikey/multi/1 @must @core @compat @cmd:multi @cmd:exec
     Scenario: A transaction with keys of one hash tag is executed
       When a client sends to node A:
         | command          | reply                          |
@@ -131,7 +131,7 @@ Feature: Commands with several keys
         | INCR {hello}a    | simple "QUEUED"                |
         | EXEC             | array [simple "OK", integer 2] |
 
-    @id:multikey/multi/2 @must @core @cmd:multi @cmd:exec
+    @id:multikey/multi/2 @must @core @compat @cmd:multi @cmd:exec
     Scenario: A redirection while queueing discards the transaction
       When a client sends to node A:
         | command          | reply                        |
@@ -141,7 +141,7 @@ Feature: Commands with several keys
         | EXEC             | error "EXECABORT Transaction discarded because of previous errors." |
         | GET {hello}a     | null                         |
 
-    @id:multikey/multi/3 @must @core @cmd:multi @cmd:exec
+    @id:multikey/multi/3 @must @core @compat @cmd:multi @cmd:exec
     Scenario: A transaction with keys in two slots of one node gets CROSSSLOT
       When a client sends to node A:
         | command          | reply           |
@@ -383,7 +383,7 @@ Feature: Commands with several keys
       Then the reply is error "MOVED 866 <A1.addr>"
       And the key counts of all nodes are 0
 
-    @id:multikey/client/1 @must @core @cmd:multi @cmd:mset
+    @id:multikey/client/1 @must @core @compat @cmd:multi @cmd:mset
     Scenario: A cluster client of go-redis runs a pipeline, a transaction and MSET
       Then go-redis's cluster client runs a pipeline over all nodes, a transaction with one tag and an MSET with one tag
 

@@ -5,7 +5,7 @@ Feature: Publish and subscribe
 
   Rule: A message published on any node reaches the subscribers on all nodes
 
-    @id:pubsub/cluster/1 @must @core @cmd:publish @cmd:subscribe
+    @id:pubsub/cluster/1 @must @core @compat @cmd:publish @cmd:subscribe
     Scenario: A message published on any node reaches the subscribers on all nodes
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to channel "news" on node B
@@ -306,7 +306,7 @@ Feature: Publish and subscribe
 
   Rule: A shard channel belongs to the slot of its name, and its messages stay within the shard
 
-    @id:pubsub/shard/1 @must @core @since:7.0 @cmd:spublish @cmd:ssubscribe
+    @id:pubsub/shard/1 @must @core @compat @since:7.0 @cmd:spublish @cmd:ssubscribe
     Scenario: SPUBLISH reaches subscribers on the primary and on its replica
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to shard channel "hello" on node A
@@ -317,7 +317,7 @@ Feature: Publish and subscribe
       Then the reply is integer 1
       And within 2 node timeouts both subscribers receive "back" on channel "hello"
 
-    @id:pubsub/shard/2 @must @core @since:7.0 @cmd:spublish @cmd:ssubscribe
+    @id:pubsub/shard/2 @must @core @compat @since:7.0 @cmd:spublish @cmd:ssubscribe
     Scenario: SSUBSCRIBE and SPUBLISH get MOVED from a node that does not own the slot
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -327,7 +327,7 @@ Feature: Publish and subscribe
         | SPUBLISH hello nobody | integer 0                    |
         | SPUBLISH a{foo}b it   | error "MOVED 12182 <C.addr>" |
 
-    @id:pubsub/shard/3 @must @since:7.0 @cmd:ssubscribe
+    @id:pubsub/shard/3 @must @compat @since:7.0 @cmd:ssubscribe
     Scenario: SSUBSCRIBE to shard channels of two slots gets CROSSSLOT
       Given a cluster of 3 primaries
       When a client sends "SSUBSCRIBE hello alpha" to node A
@@ -378,7 +378,7 @@ Feature: Publish and subscribe
         | PUBSUB SHARDCHANNELS       | array [bulk "hello"]             |
       Then for 1 node timeout no subscriber has received anything
 
-    @id:pubsub/shard/7 @must @since:7.0 @cmd:spublish
+    @id:pubsub/shard/7 @must @compat @since:7.0 @cmd:spublish
     Scenario: SPUBLISH does not reach subscribers of another shard
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to shard channel "hello" on node A1
@@ -487,7 +487,7 @@ Feature: Publish and subscribe
       And a client sends "CLUSTER RESET" to node A
       Then within 3 node timeouts the subscriber is unsubscribed from shard channel "hello"
 
-    @id:pubsub/shard/12 @must @core @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
+    @id:pubsub/shard/12 @must @core @compat @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
     Scenario: Subscribers of a shard channel are unsubscribed when its slot moves to another shard
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to shard channel "hello" on node A

@@ -5,7 +5,7 @@ Feature: MOVED
 
   Rule: A node that does not own the slot of a command's keys answers MOVED with the slot and the owner's address
 
-    @id:redirection/moved/1 @must @core @cmd:get
+    @id:redirection/moved/1 @must @core @compat @cmd:get
     Scenario: A read at the wrong node is redirected to the owner of the slot
       Given a cluster of 3 primaries
       When a client sends to node A:
@@ -14,14 +14,14 @@ Feature: MOVED
         | GET world | error "MOVED 9059 <B.addr>"    |
         | GET foo   | error "MOVED 12182 <C.addr>"   |
 
-    @id:redirection/moved/2 @must @core @cmd:set
+    @id:redirection/moved/2 @must @core @compat @cmd:set
     Scenario: A write at the wrong node is redirected and writes nothing
       Given a cluster of 3 primaries
       When a client sends "SET foo bar" to node A
       Then the reply is error "MOVED 12182 <C.addr>"
       And the key counts of all nodes are 0
 
-    @id:redirection/moved/12 @must
+    @id:redirection/moved/12 @must @compat
     Scenario: MOVED has every digit of the slot
       Given a cluster of 3 primaries
       Then a key of slot 10 is served by node A, and every other node says MOVED to A
@@ -29,7 +29,7 @@ Feature: MOVED
       And a key of slot 1000 is served by node A, and every other node says MOVED to A
       And a key of slot 10000 is served by node B, and every other node says MOVED to B
 
-    @id:redirection/moved/3 @must @core
+    @id:redirection/moved/3 @must @core @compat
     Scenario: A client that follows MOVED reaches the owner of the slot
       Given a cluster of 3 primaries
       When a client sends "SET foo bar" to node B
@@ -39,7 +39,7 @@ Feature: MOVED
       And a client sends "GET foo" to node C
       And the reply is bulk "bar"
 
-    @id:redirection/moved/4 @must @core
+    @id:redirection/moved/4 @must @core @compat
     Scenario Outline: Slot <slot> is served only by node <owner>, and the other nodes answer MOVED
       Given a cluster of 3 primaries
       Then a key of slot <slot> is served by node <owner>, and every other node says MOVED to <owner>
@@ -104,7 +104,7 @@ Feature: MOVED
         | GEORADIUS hello 15 37 200 km STOREDIST alpha | error "CROSSSLOT Keys in request don't hash to the same slot" |
         | GEORADIUSBYMEMBER hello a 200 km STOREDIST alpha | error "CROSSSLOT Keys in request don't hash to the same slot" |
 
-    @id:redirection/moved/11 @must @core @cmd:get
+    @id:redirection/moved/11 @must @core @compat @cmd:get
     Scenario: An empty key is redirected to the owner of slot 0, and stored there
       Given a cluster of 3 primaries
       When a client sends to node B:
@@ -240,14 +240,14 @@ Feature: MOVED
 
   Rule: A client that remembers each MOVED is not redirected twice for the same slot
 
-    @id:redirection/learning/1 @must @core
+    @id:redirection/learning/1 @must @core @compat
     Scenario: A client that remembers every MOVED is not redirected again for the same keys
       Given a cluster of 3 primaries
       When a client that knows only node A writes 300 keys and remembers every MOVED
       Then it was redirected at least once
       And when it writes the same keys again it is not redirected at all
 
-    @id:redirection/learning/2 @must @core @cmd:cluster-slots
+    @id:redirection/learning/2 @must @core @compat @cmd:cluster-slots
     Scenario: A client that starts with CLUSTER SLOTS is never redirected
       Given a cluster of 3 primaries
       When a client that asked node B for CLUSTER SLOTS writes 300 keys

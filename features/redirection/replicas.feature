@@ -18,7 +18,7 @@ Feature: Reading from replicas
 
   Rule: A replica answers reads on connections that have sent READONLY, and MOVED on all others
 
-    @id:redirection/readonly/1 @must @core @cmd:readonly @cmd:readwrite
+    @id:redirection/readonly/1 @must @core @compat @cmd:readonly @cmd:readwrite
     Scenario: A replica answers reads after READONLY, and MOVED again after READWRITE
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "world"
@@ -33,7 +33,7 @@ Feature: Reading from replicas
         | READWRITE   | simple "OK"                 |
         | GET hello   | error "MOVED 866 <A.addr>"  |
 
-    @id:redirection/readonly/2 @must @core @cmd:readonly @cmd:multi
+    @id:redirection/readonly/2 @must @core @compat @cmd:readonly @cmd:multi
     Scenario: A read-only connection reads in a transaction but cannot write in one
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "world"

@@ -5,13 +5,13 @@ Feature: Cluster information
 
   Rule: CLUSTER NODES shows the same nodes, roles, slots and config epochs on every node
 
-    @id:setup/nodes/1 @must @core @harmless @cmd:cluster-nodes
+    @id:setup/nodes/1 @must @core @compat @harmless @cmd:cluster-nodes
     Scenario: CLUSTER NODES shows the same nodes, roles and slots on every node
       Given a cluster of 3 primaries with 1 replica each
       Then within 3 node timeouts every node gives the same ids, addresses, roles and slots in CLUSTER NODES
       And every line of CLUSTER NODES has the form id, address, flags, primary, ping, pong, epoch, link, slots
 
-    @id:setup/nodes/2 @must @harmless @cmd:cluster-nodes
+    @id:setup/nodes/2 @must @compat @harmless @cmd:cluster-nodes
     Scenario: Three primaries have equal shares of the slots
       Given a cluster of 3 primaries
       Then every node assigns slots 0-5460 to A, 5461-10922 to B, 10923-16383 to C
@@ -55,7 +55,7 @@ Feature: Cluster information
 
   Rule: CLUSTER SLOTS has each slot with an owner exactly once, and lists the primary before its replicas
 
-    @id:setup/slots/1 @must @core @cmd:cluster-slots
+    @id:setup/slots/1 @must @core @compat @cmd:cluster-slots
     Scenario: CLUSTER SLOTS agrees with CLUSTER NODES on every node
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "1"
@@ -92,7 +92,7 @@ Feature: Cluster information
       Then within 8 node timeouts every running node lists A1 as a primary
       And within 3 node timeouts the slots in CLUSTER SHARDS on every running node add up to 16384
 
-    @id:setup/shards/1 @must @harmless @since:7.0 @cmd:cluster-shards
+    @id:setup/shards/1 @must @compat @harmless @since:7.0 @cmd:cluster-shards
     Scenario: CLUSTER SHARDS agrees with CLUSTER NODES on every node
       Given a cluster of 3 primaries with 1 replica each
       Then within 5 node timeouts CLUSTER SHARDS on every node groups A with A1, B with B1, C with C1 and their slots
@@ -138,7 +138,7 @@ Feature: Cluster information
 
   Rule: CLUSTER INFO says whether the cluster is up, and counts its slots, nodes and primaries with slots
 
-    @id:setup/info/1 @must @harmless @cmd:cluster-info
+    @id:setup/info/1 @must @compat @harmless @cmd:cluster-info
     Scenario: CLUSTER INFO of a healthy cluster shows state ok and the right counts
       Given a cluster of 3 primaries with 1 replica each
       Then within 3 node timeouts CLUSTER INFO on every node says:

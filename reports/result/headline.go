@@ -10,7 +10,7 @@ import (
 
 // Headline sums up the run in one sentence that agrees with Exit.
 func (r *Report) Headline() string {
-	return strings.TrimPrefix(r.coreText()+"; "+r.outcomeText(), "; ")
+	return strings.TrimPrefix(r.claimsText()+"; "+r.outcomeText(), "; ")
 }
 
 // outcomeText gives the reason for the exit code.

@@ -126,7 +126,7 @@ func (r *Report) count(results map[string]*Result, counts func(*Case) bool) (c C
 				c.NotRun++
 			}
 			continue
-		case x.Verdict == Pass:
+		case x.Verdict == Pass || x.Wording:
 			c.Passed++
 		case x.IsKnownFault():
 			c.Passed++

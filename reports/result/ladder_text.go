@@ -88,7 +88,7 @@ func (r *Report) FirstWrong(target string) (first *Result) {
 				x.Verdict == NotRun || x.IsKnownFault() {
 				continue
 			}
-			if c.Level == Must {
+			if c.Level == Must && !x.Wording {
 				return x
 			}
 			first = cmp.Or(first, x)

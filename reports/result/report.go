@@ -45,6 +45,8 @@ type Report struct {
 	Ladder []Rung `json:"ladder,omitempty"`
 	// CoreSize is the number of must-cases that the core has, selected or not.
 	CoreSize int `json:"coreSize,omitempty"`
+	// CompatSize is the same for SuiteCompat.
+	CompatSize int `json:"compatSize,omitempty"`
 	// Results has at most one entry per case and target. If there is none, the case did not run on that target.
 	Results []Result `json:"results"`
 }
@@ -69,6 +71,8 @@ type Target struct {
 	Name string `json:"name"`
 	// Spec is the target's text form on a command line.
 	Spec string `json:"spec"`
+	// Operations are those that its adapter has: form, move, promote, add.
+	Operations []string `json:"operations,omitempty"`
 	// Label is the name given on the command line; empty if Name was generated.
 	Label string `json:"label,omitempty"`
 	// Kind is reference, exec, docker, mix or addr.

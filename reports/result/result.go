@@ -29,6 +29,8 @@ type Result struct {
 	Steps []Step `json:"steps,omitempty"`
 	// Failure is the evidence of the failed check; nil if none failed.
 	Failure *Failure `json:"failure,omitempty"`
+	// Wording says that the only failure is in the words of an error, whose code is right. It has the level should.
+	Wording bool `json:"wording,omitempty"`
 	// Waits are the steps that waited for the cluster, with the time they took.
 	Waits []Wait `json:"waits,omitempty"`
 	// Writes sums up the writes of background clients; nil if there were none.

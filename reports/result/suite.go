@@ -15,6 +15,9 @@ const (
 	SuiteControl  = "control"  // the controller
 )
 
+// SuiteCompat is what cluster clients rely on. Its cases also belong to one of the parts.
+const SuiteCompat = "compat"
+
 // Suites returns the parts of the suite.
 func Suites() []string { return []string{SuiteCore, SuiteCommands, SuiteControl} }
 
@@ -29,6 +32,11 @@ func (c *Case) Suite() string {
 	return SuiteCommands
 }
 
+// IsIn reports whether the case belongs to a part of the suite, or to SuiteCompat.
+func (c *Case) IsIn(suite string) bool {
+	return c.Suite() == suite || suite == SuiteCompat && slices.Contains(c.Tags, "@compat")
+}
+
 // IsKnownFault reports whether the case failed because of a fault that the server's release is known to have.
 func (x *Result) IsKnownFault() bool {
 	return x.Verdict == Deviation && x.Declared != nil && x.Declared.OfRelease
@@ -36,53 +44,67 @@ func (x *Result) IsKnownFault() bool {
 
 // InSuite counts a target's must-cases of a part of the suite.
 func (r *Report) InSuite(target, suite string) Climb {
-	return r.count(r.ResultsOn(target), func(k *Case) bool { return k.Suite() == suite })
+	return r.count(r.ResultsOn(target), func(k *Case) bool { return k.IsIn(suite) })
 }
 
-// hasWholeCore reports whether all must-cases of the core were selected.
-func (r *Report) hasWholeCore() bool {
-	selected := 0
+// hasWhole reports whether all must-cases of the core, or of SuiteCompat, were selected.
+func (r *Report) hasWhole(suite string) bool {
+	selected, size := 0, map[string]int{SuiteCore: r.CoreSize, SuiteCompat: r.CompatSize}[suite]
 	for i := range r.Cases {
-		if r.Cases[i].Suite() == SuiteCore && r.Cases[i].Level == Must {
+		if r.Cases[i].IsIn(suite) && r.Cases[i].Level == Must {
 			selected++
 		}
 	}
-	return r.CoreSize > 0 && selected >= r.CoreSize
+	return size > 0 && selected >= size
 }
 
-// IsCorrect reports whether a target has passed the whole core, apart from known faults of its release.
-func (r *Report) IsCorrect(target string) bool {
-	core := r.InSuite(target, SuiteCore)
-	return r.hasWholeCore() && core.Passed > 0 && core.First == nil && core.Unseen == 0
+// hasPassed reports whether a target has passed all of a suite, apart from known faults of its release.
+func (r *Report) hasPassed(target, suite string) bool {
+	c := r.InSuite(target, suite)
+	return r.hasWhole(suite) && c.Passed > 0 && c.First == nil && c.Unseen == 0
 }
 
-// coreText says which targets are correct and how far the others are; "" unless the whole core was selected.
-func (r *Report) coreText() string {
-	var correct, others []string
+// IsCorrect reports whether a target has passed the whole core: it can be a peer of Redis.
+func (r *Report) IsCorrect(target string) bool { return r.hasPassed(target, SuiteCore) }
+
+// IsCompatible reports whether a target has passed all of SuiteCompat: cluster clients work with it.
+func (r *Report) IsCompatible(target string) bool { return r.hasPassed(target, SuiteCompat) }
+
+// claimsText says which claims the targets have earned, and how far the others are. It leaves out a claim unless all
+// its cases were selected.
+func (r *Report) claimsText() string {
+	var correct, compatible, parts []string
 	for _, t := range r.Targets {
-		switch core := r.InSuite(t.Name, SuiteCore); {
-		case !t.Joined || !r.hasWholeCore() || core.NotRun > 0:
-		case r.IsCorrect(t.Name):
-			correct = append(correct, t.Name)
-		default:
-			others = append(others, fmt.Sprintf("%s passes %d of %d cases of the core", t.Name, core.Passed-core.Faults,
-				core.Cases+core.Unseen))
+		for _, suite := range []string{SuiteCompat, SuiteCore} {
+			switch c := r.InSuite(t.Name, suite); {
+			case !t.Joined || !r.hasWhole(suite) || c.NotRun > 0:
+			case !r.hasPassed(t.Name, suite):
+				parts = append(parts, fmt.Sprintf("%s passes %d of %d cases of %s", t.Name, c.Passed-c.Faults,
+					c.Cases+c.Unseen, strings.Replace(suite, SuiteCore, "the core", 1)))
+			case suite == SuiteCore:
+				correct = append(correct, t.Name)
+			default:
+				compatible = append(compatible, t.Name)
+			}
 		}
 	}
-	if len(correct) == 1 {
-		others = append(others, correct[0]+" is a correct Redis Cluster")
-	} else if len(correct) > 1 {
-		others = append(others, text.List(correct)+" are correct Redis Clusters")
+	if len(compatible) > 0 {
+		parts = append(parts, "cluster clients work with "+text.List(compatible))
 	}
-	return strings.Join(others, "; ")
+	if len(correct) == 1 {
+		parts = append(parts, correct[0]+" is a correct Redis Cluster")
+	} else if len(correct) > 1 {
+		parts = append(parts, text.List(correct)+" are correct Redis Clusters")
+	}
+	return strings.Join(parts, "; ")
 }
 
 // SuiteWords says how many must-cases of each part of the suite a target has passed: "core 430 of 430, commands 802 of
 // 1100".
 func (r *Report) SuiteWords(target string) string {
 	var parts []string
-	for _, suite := range Suites() {
-		if c := r.InSuite(target, suite); c.Cases+c.Unseen > 0 {
+	for _, suite := range append([]string{SuiteCompat}, Suites()...) {
+		if c := r.InSuite(target, suite); c.Cases+c.Unseen > 0 && (suite != SuiteCompat || r.hasWhole(suite)) {
 			parts = append(parts, suite+" "+c.Count())
 		}
 	}

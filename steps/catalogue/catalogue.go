@@ -189,7 +189,7 @@ func sourceOf(description string) string {
 }
 
 // knownTag matches all valid tags. Others are rejected, because a mistyped tag would select nothing.
-var knownTag = regexp.MustCompile(`^@(must|should|may|core|harmless|slow|` +
+var knownTag = regexp.MustCompile(`^@(must|should|may|core|compat|harmless|slow|` +
 	`(id|area|cmd|quirk):[a-z0-9/_-]+|since:\d+\.\d+|(rung|phase):\d+|needs:[a-z-]+)$`)
 
 func (s *Scenario) readTags(tags []*messages.PickleTag, areFree bool) error {

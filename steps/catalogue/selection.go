@@ -47,8 +47,9 @@ func (sel Selection) Choose(all Catalogue) (Catalogue, error) {
 				suggestion(string(level), []string{string(reports.Must), string(reports.Should), string(reports.May)})}
 		}
 	}
-	if suites := append(reports.Suites(), "all"); sel.Suite != "" && !slices.Contains(suites, sel.Suite) {
-		return nil, &UsageError{fmt.Sprintf("unknown suite %q; use core, commands, control or all", sel.Suite) +
+	if suites := append(reports.Suites(), reports.SuiteCompat, "all"); sel.Suite != "" &&
+		!slices.Contains(suites, sel.Suite) {
+		return nil, &UsageError{fmt.Sprintf("unknown suite %q; use compat, core, commands, control or all", sel.Suite) +
 			suggestion(sel.Suite, suites)}
 	}
 	if err := sel.UnknownIDs(all); err != nil {
@@ -57,7 +58,7 @@ func (sel Selection) Choose(all Catalogue) (Catalogue, error) {
 	var chosen Catalogue
 	for _, s := range all {
 		hasLevel := len(sel.Levels) == 0 || slices.Contains(sel.Levels, s.Level)
-		inSuite := sel.Suite == "" || sel.Suite == "all" || sel.Suite == s.Suite()
+		inSuite := sel.Suite == "" || sel.Suite == "all" || s.IsIn(sel.Suite)
 		if hasLevel && inSuite && filter.matches(s.Tags) && sel.HasID(s.ID) && sel.hasRung(s) {
 			chosen = append(chosen, s)
 		}
@@ -124,7 +125,7 @@ type tagFilter [][]string
 var tagForm = regexp.MustCompile(`^~?@[A-Za-z][A-Za-z0-9:/._-]*$`)
 
 // tagsWithoutScenarios are valid even if no scenario of the suite has them.
-var tagsWithoutScenarios = []string{"@must", "@should", "@may", "@core", "@slow", "@harmless"}
+var tagsWithoutScenarios = []string{"@must", "@should", "@may", "@core", "@compat", "@slow", "@harmless"}
 
 // unknown returns an error for a tag that no scenario has: a mistyped tag would select nothing, or everything.
 func (f tagFilter) unknown(all Catalogue) error {

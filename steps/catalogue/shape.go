@@ -15,6 +15,7 @@ type Shape struct {
 	Primaries int
 	Replicas  int  // of each primary
 	Spares    int  // primaries without slots
+	Newcomers int  // further nodes, which are started but have not joined
 	Strangers int  // nodes that know only themselves; all other fields are 0 then
 	Alone     bool // a single node that serves every slot, and needs no id, epoch or bus
 	Demands
@@ -59,6 +60,8 @@ func (d Demands) Databases() int {
 var (
 	ClusterSentence = regexp.MustCompile(`^a cluster of (\d+) primar(?:y|ies)(?: with (\d+) replicas? each)?` +
 		`(?: and (\d+) nodes? without slots)?(?: where "([^"]*)" is "([^"]*)")?$`)
+	GrowingSentence = regexp.MustCompile(`^a cluster of (\d+) primar(?:y|ies)(?: with (\d+) replicas? each)?` +
+		` and (\d+) new nodes?$`)
 	AloneSentence     = regexp.MustCompile(`^a node that serves every slot$`)
 	StrangersSentence = regexp.MustCompile(`^(\d+) nodes? that (?:do|does) not know (?:each other|any other)$`)
 )
@@ -74,14 +77,17 @@ func ParseShape(text string) (Shape, bool) {
 	if m := ClusterSentence.FindStringSubmatch(text); m != nil {
 		return Shape{Primaries: count(m[1]), Replicas: count(m[2]), Spares: count(m[3])}, true
 	}
+	if m := GrowingSentence.FindStringSubmatch(text); m != nil {
+		return Shape{Primaries: count(m[1]), Replicas: count(m[2]), Newcomers: count(m[3])}, true
+	}
 	return Shape{}, false
 }
 
 // Nodes returns the number of nodes.
-func (s Shape) Nodes() int { return s.Primaries*(1+s.Replicas) + s.Spares + s.Strangers }
+func (s Shape) Nodes() int { return s.Primaries*(1+s.Replicas) + s.Spares + s.Newcomers + s.Strangers }
 
 // Names returns the names of the nodes in the order they are started: primaries A B C, their first replicas A1 B1 C1,
-// their second A2 B2 C2, then primaries without slots D E.
+// their second A2 B2 C2, then primaries without slots D E, and new nodes F.
 func (s Shape) Names() []string {
 	var names []string
 	letters := s.Primaries + s.Strangers
@@ -93,7 +99,7 @@ func (s Shape) Names() []string {
 			names = append(names, fmt.Sprintf("%s%d", letter(i), r+1))
 		}
 	}
-	for i := range s.Spares {
+	for i := range s.Spares + s.Newcomers {
 		names = append(names, letter(letters+i))
 	}
 	return names
@@ -114,7 +120,7 @@ func (s Shape) Parts() []target.Part {
 		if i < s.Primaries {
 			part.Slots = []wire.SlotRange{s.Slots(i)}
 		}
-		if s.Strangers == 0 {
+		if s.Strangers == 0 && i < s.Nodes()-s.Newcomers {
 			all = append(all, part)
 		}
 	}

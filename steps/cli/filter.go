@@ -46,7 +46,8 @@ func addClients(flags *pflag.FlagSet, clients *[]string) {
 
 func addSuite(flags *pflag.FlagSet, part *string) {
 	flags.StringVar(part, "suite", "",
-		"select core (the cluster protocol), commands (all else in a cluster), control (the controller) or all")
+		"select compat (what cluster clients rely on), core (the cluster protocol), commands (all else in a cluster), "+
+			"control (the controller) or all")
 }
 
 func (f *filter) options() steps.Options {

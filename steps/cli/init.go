@@ -37,7 +37,7 @@ func Init(version string) *cobra.Command {
 	flags.StringArrayVar(&f.targets, "target", nil, "server to test; see 'clusterspec run --help'")
 	addClients(flags, &f.clients)
 	addPatience(flags, &f.patience)
-	flags.StringVar(&f.form, "form", "", formHelp)
+	f.adapters.Add(flags)
 	flags.StringVar(&f.known.declarationFile, "declaration", "clusterspec.yaml",
 		"file to write; it must not exist yet")
 	flags.StringSliceVar(&f.ids, "id", nil, "select scenarios by id or id prefix; may be repeated")
@@ -91,8 +91,11 @@ func (f *runFlags) settings(cmd *cobra.Command) string {
 	if f.patience != 0 {
 		text += "patience: " + f.patience.String() + "\n"
 	}
-	if f.form != "" {
-		text += "form: " + quoted(f.form) + "\n"
+	if f.adapters.Adapter != "" {
+		text += "adapter: " + quoted(f.adapters.Adapter) + "\n"
+	}
+	if f.adapters.Form != "" {
+		text += "form: " + quoted(f.adapters.Form) + "\n"
 	}
 	if f.part != "" {
 		text += "suite: " + f.part + "\n"

@@ -23,11 +23,12 @@ import (
 
 // ladderFlags are the flags of `clusterspec ladder`.
 type ladderFlags struct {
-	target, form, secure, suite string
-	part, upTo                  string
-	nodeTimeoutMillis           int
-	watch, destructive          bool
-	connect                     access.Flags
+	target, secure, suite string
+	adapters              catalog.Adapters
+	part, upTo            string
+	nodeTimeoutMillis     int
+	watch, destructive    bool
+	connect               access.Flags
 }
 
 // Ladder is `clusterspec ladder`.
@@ -49,7 +50,7 @@ func Ladder(version string) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
-	flags.StringVar(&f.form, "form", "", formHelp)
+	f.adapters.Add(flags)
 	addSuite(flags, &f.part)
 	flags.StringVar(&f.upTo, "up-to", "", "last rung to test, such as 6 or redirection")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0, "cluster-node-timeout in milliseconds")
@@ -101,7 +102,7 @@ func (f *ladderFlags) run(cmd *cobra.Command) error {
 func (f *ladderFlags) runWith(
 	ctx context.Context, out io.Writer, ids []string, by func(context.Context, steps.Options) (*reports.Report, error),
 ) (*reports.Report, error) {
-	on, err := parseTargets([]string{f.target}, f.form, &f.connect)
+	on, err := parseTargets([]string{f.target}, f.adapters, &f.connect)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/ending"
+	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 	"github.com/clusterspec/clusterspec/steps/bundle"
@@ -21,14 +22,15 @@ import (
 
 // reproFlags are the flags of `clusterspec repro`.
 type reproFlags struct {
-	id, target, form, report, out, zip, suite string
-	features, secure                          string
-	clients                                   []string
-	patience                                  time.Duration
-	ownKeys                                   bool
-	seed                                      uint64
-	nodeTimeoutMillis                         int
-	connect                                   access.Flags
+	id, target, report, out, zip, suite string
+	adapters                            catalog.Adapters
+	features, secure                    string
+	clients                             []string
+	patience                            time.Duration
+	ownKeys                             bool
+	seed                                uint64
+	nodeTimeoutMillis                   int
+	connect                             access.Flags
 }
 
 // Repro is `clusterspec repro`.
@@ -59,7 +61,7 @@ func Repro(version string) *cobra.Command {
 	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
 	addClients(flags, &f.clients)
 	addPatience(flags, &f.patience)
-	flags.StringVar(&f.form, "form", "", formHelp)
+	f.adapters.Add(flags)
 	flags.StringVar(&f.features, "features", "", "folder with your own .feature files")
 	flags.StringVar(&f.report, "report", lastReport, "report.json with the result to reproduce, or its folder")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of all random choices")
@@ -80,7 +82,7 @@ func (f *reproFlags) run(cmd *cobra.Command) error {
 	if err := prepareFiles(f.zip); err != nil {
 		return err
 	}
-	on, err := parseTargets([]string{f.target}, f.form, &f.connect)
+	on, err := parseTargets([]string{f.target}, f.adapters, &f.connect)
 	if err != nil {
 		return err
 	}
@@ -153,7 +155,7 @@ func (f *reproFlags) once(
 		Watch: watch, Record: func(r *steps.Recording) { recorded = r },
 	})
 	if err == nil {
-		report.Flags = (&runFlags{filter: filter{features: f.features}, form: f.form, secure: f.secure,
+		report.Flags = (&runFlags{filter: filter{features: f.features}, adapters: f.adapters, secure: f.secure,
 			ownKeys: f.ownKeys, nodeTimeoutMillis: f.nodeTimeoutMillis, patience: f.patience}).toRepeat()
 	}
 	return report, recorded, err
@@ -206,7 +208,7 @@ func (f *reproFlags) fromReport(cmd *cobra.Command) error {
 				if !cmd.Flags().Changed("seed") {
 					f.seed = report.Seed
 				}
-				return takeFlags(cmd, report)
+				return takeFlags(cmd, report, &f.adapters)
 			}
 		}
 	}

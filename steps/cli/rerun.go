@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 )
@@ -15,7 +16,7 @@ import (
 // selectFailed selects the scenarios that did not pass in an earlier run, with its seed and, unless --target is given,
 // its targets. For a target that could not be tested it selects all scenarios.
 func (f *runFlags) selectFailed(cmd *cobra.Command) error {
-	if err := takeFlags(cmd, f.known.failed); err != nil {
+	if err := takeFlags(cmd, f.known.failed, &f.adapters); err != nil {
 		return err
 	}
 	f.takeClients(f.known.failed)
@@ -79,7 +80,8 @@ func (f *runFlags) takeClients(earlier *reports.Report) {
 
 // toRepeat returns the flags that a repetition of the run needs.
 func (f *runFlags) toRepeat() map[string]string {
-	flags := map[string]string{"features": f.features, "form": f.form, "secure": f.secure, "profile": f.profile}
+	flags := map[string]string{"features": f.features, "form": f.adapters.Form, "adapter": f.adapters.Adapter,
+		"secure": f.secure, "profile": f.profile}
 	if f.nodeTimeoutMillis != 0 {
 		flags["node-timeout"] = strconv.Itoa(f.nodeTimeoutMillis)
 	}
@@ -97,7 +99,14 @@ func (f *runFlags) toRepeat() map[string]string {
 }
 
 // takeFlags sets the flags of an earlier run that the command has and that the command line does not set.
-func takeFlags(cmd *cobra.Command, earlier *reports.Report) error {
+func takeFlags(cmd *cobra.Command, earlier *reports.Report, adapters *catalog.Adapters) error {
+	if adapters.Form+adapters.Adapter == "" {
+		for _, t := range earlier.Targets {
+			if !slices.Contains(adapters.Owners, t.Text()) {
+				adapters.Owners = append(adapters.Owners, t.Text())
+			}
+		}
+	}
 	for name, value := range earlier.Flags {
 		// permissions must be given again for each run
 		if flag := cmd.Flags().Lookup(name); flag == nil || flag.Changed || name == "destructive" ||

@@ -30,7 +30,8 @@ type runFlags struct {
 	seed                     uint64
 	shuffle, quiet, noReport bool
 	verbose                  bool
-	out, form, secure        string
+	out, secure              string
+	adapters                 catalog.Adapters
 	suite, profile, ndjson   string
 	defectsFile              string
 	known                    known
@@ -80,7 +81,7 @@ func Run(version string) *cobra.Command {
 	flags.BoolVar(&f.destructive, "destructive", false,
 		"allow flushing, resetting and reconfiguring running clusters (addr:)")
 	addSecure(flags, &f.secure)
-	flags.StringVar(&f.form, "form", "", formHelp)
+	f.adapters.Add(flags)
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0,
 		fmt.Sprintf("cluster-node-timeout in milliseconds; all time limits are multiples of it (default %d, for the "+
 			"reference %d)",
@@ -106,11 +107,8 @@ func Run(version string) *cobra.Command {
 	return cmd
 }
 
-// Descriptions of flags that several commands have.
-const (
-	formHelp    = "command that forms the cluster, for servers without CLUSTER MEET (docs/running.md)"
-	ownKeysHelp = "allow writing temporary keys with the prefix clusterspec: to a running cluster (addr:)"
-)
+// ownKeysHelp describes a flag that several commands have.
+const ownKeysHelp = "allow writing temporary keys with the prefix clusterspec: to a running cluster (addr:)"
 
 // targetHelp lists the text forms of targets.
 func targetHelp() string {
@@ -147,7 +145,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 	if len(f.clients) > 0 && len(f.targets) == 0 {
 		f.targets = []string{clientsTarget}
 	}
-	on, err := parseTargets(f.targets, f.form, &f.connect)
+	on, err := parseTargets(f.targets, f.adapters, &f.connect)
 	if err != nil {
 		return err
 	}

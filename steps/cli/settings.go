@@ -74,6 +74,13 @@ func (f *runFlags) takeFrom(cmd *cobra.Command, name string) error {
 		f.fromFile = append(f.fromFile, flag.Name)
 		taken = append(taken, s.Name)
 	}
+	if slices.Contains(taken, "form") || slices.Contains(taken, "adapter") { // not for other targets than the file's
+		for _, s := range file.Settings {
+			if s.Name == "targets" {
+				f.adapters.Owners = s.Values
+			}
+		}
+	}
 	if isDeclaration && (slices.Contains(taken, "targets") || slices.Contains(taken, "client")) &&
 		f.known.declarationFile == "" {
 		f.known.declarationFile = name

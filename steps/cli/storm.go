@@ -84,7 +84,7 @@ func Storm(version string, simulator Simulator) *cobra.Command {
 		"allow flushing, resetting and reconfiguring a running cluster (addr:)")
 	flags.StringVar(&f.run.profile, "profile", "",
 		"use this version profile, such as redis-6.2, instead of the detected one")
-	flags.StringVar(&f.run.form, "form", "", formHelp)
+	f.run.adapters.Add(flags)
 	flags.BoolVar(&f.run.quiet, "quiet", false, "print only the summary, without progress")
 	flags.BoolVar(&f.run.verbose, "verbose", false, "print a line for each history")
 	addSecure(flags, &f.run.secure)
@@ -149,7 +149,7 @@ func (f *stormFlags) storm(cmd *cobra.Command) error {
 	if err := f.complete(cmd); err != nil {
 		return &steps.UsageError{Reason: err.Error()}
 	}
-	on, err := parseTargets(f.run.targets, f.run.form, &f.run.connect)
+	on, err := parseTargets(f.run.targets, f.run.adapters, &f.run.connect)
 	if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func (f *stormFlags) simulation(cmd *cobra.Command) (s Simulation, err error) {
 			strings.ContainsAny(s.Defects, " =") {
 			return s, fmt.Errorf("--simulate runs only the targets reference and reference:defect=NAME")
 		}
-		if _, err := parseTargets(f.run.targets, "", &f.run.connect); err != nil {
+		if _, err := parseTargets(f.run.targets, f.run.adapters, &f.run.connect); err != nil {
 			return s, err
 		}
 	}

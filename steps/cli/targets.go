@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -30,10 +31,13 @@ type namedTargets struct {
 	names   []string
 }
 
-// parseTargets parses the targets of a command line with its flags for connections. form is the value of --form.
-func parseTargets(texts []string, form string, connect *access.Flags) (on namedTargets, err error) {
+// parseTargets parses the targets of a command line with its flags for adapters and connections.
+func parseTargets(texts []string, adapters catalog.Adapters, connect *access.Flags) (on namedTargets, err error) {
+	if adapters.Owners == nil {
+		adapters.Owners = texts
+	}
 	way, err := connect.Access()
-	if err != nil {
+	if err := errors.Join(err, adapters.Check()); err != nil {
 		return on, &steps.UsageError{Reason: err.Error()}
 	}
 	taken := map[string]bool{}
@@ -46,7 +50,7 @@ func parseTargets(texts []string, form string, connect *access.Flags) (on namedT
 			return on, &steps.UsageError{Reason: fmt.Sprintf("two targets are named %q; names must be unique", name)}
 		}
 		taken[name] = true
-		on.targets, on.names = append(on.targets, target.FormedBy(t, form)), append(on.names, name)
+		on.targets, on.names = append(on.targets, adapters.Apply(t)), append(on.names, name)
 	}
 	return on, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/docker"
 	"github.com/clusterspec/clusterspec/compose/target/embedded"
+	"github.com/clusterspec/clusterspec/compose/target/internal/kvrocks"
 	"github.com/clusterspec/clusterspec/compose/target/mixed"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/target/remote"
@@ -35,6 +36,7 @@ func Forms() []Form {
 			embedded.Spec + ":", parseConfigured},
 		{"redis-server", "redis-server on PATH", "redis-server", parseProgram},
 		{"valkey-server", "valkey-server on PATH", "valkey-server", parseProgram},
+		{kvrocks.Name, "Apache Kvrocks on PATH, with its adapter", kvrocks.Name, parseKvrocks},
 		{"exec:COMMAND", "any program; {port} {busport} {dir} {timeout} {name} {conf} {options} are filled in", "exec:",
 			parseProgram},
 		{"docker:IMAGE",
@@ -87,6 +89,14 @@ func parseProgram(spec, rest string, _ target.Env) (target.Target, error) {
 		rest = spec // the whole text is the program
 	}
 	return orNil(process.New(spec, rest))
+}
+
+func parseKvrocks(spec, _ string, _ target.Env) (target.Target, error) {
+	t, err := process.New(spec, kvrocks.Command)
+	if err != nil {
+		return nil, err
+	}
+	return target.Adapted(t, kvrocks.Adapter{}), nil
 }
 
 func parseImage(spec, rest string, env target.Env) (target.Target, error) {

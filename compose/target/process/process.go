@@ -214,8 +214,8 @@ func (c *Cluster) giveTopology(parts []target.Part) error {
 	}
 	plan := target.NewPlan(c.Nodes(), parts)
 	for i, n := range c.nodes {
-		known := plan
-		if !c.given {
+		known := plan[:len(parts)]
+		if i >= len(parts) {
 			known = plan[i : i+1] // the node itself
 		}
 		if err := n.sendTopology(known, plan[i]); err != nil {

@@ -48,8 +48,7 @@ Feature: A library recovers without a new client
     Scenario Outline: A planned failover, when the application only sends <what>
       Given the library connects to nodes B, C
       And the library sends <call>
-      When a client sends "CLUSTER FAILOVER" to node A1
-      And within 20 node timeouts every node lists A as a replica of A1
+      When node A1 is promoted
       And the library repeats <call> while that fails
       Then the call succeeds
 

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/faults"
@@ -24,8 +25,10 @@ type Cluster struct {
 	target.Cluster
 	Shape   catalogue.Shape
 	Members []*Member
-	Shared  *Shared       // set if others use the cluster too
-	Faults  *faults.Proxy // the proxy for all links, or nil
+	// Newcomers run, but have not joined.
+	Newcomers []*Member
+	Shared    *Shared       // set if others use the cluster too
+	Faults    *faults.Proxy // the proxy for all links, or nil
 	// NoEpochs is set if the server cannot assign config epochs.
 	NoEpochs bool
 	// keysOnly is set for a static cluster that does not show its topology in CLUSTER NODES as Redis would. Only the
@@ -62,6 +65,8 @@ func newCluster(ctx context.Context, started target.Cluster, s catalogue.Shape) 
 		}
 		c.Members = append(c.Members, m)
 	}
+	joined := len(c.Members) - s.Newcomers
+	c.Members, c.Newcomers = c.Members[:joined:joined], c.Members[joined:]
 	return c, nil
 }
 
@@ -99,9 +104,23 @@ func (c *Cluster) Running() []*Member {
 	return up
 }
 
+// started returns the members and the new nodes, whose order stays when these join.
+func (c *Cluster) started() []*Member { return slices.Concat(c.Members, c.Newcomers) }
+
+// IsConnected returns an error unless all nodes know each other and serve.
+func (c *Cluster) IsConnected(ctx context.Context) error {
+	err := c.eachView(ctx, (*View).problem)
+	for _, m := range c.Members {
+		if err == nil {
+			err = m.isServing(ctx)
+		}
+	}
+	return err
+}
+
 // Close closes all connections and stops the cluster.
 func (c *Cluster) Close() error {
-	for _, m := range c.Members {
+	for _, m := range c.started() {
 		m.Disconnect()
 	}
 	return errors.Join(c.Cluster.Close(), c.ownKit.Close())

@@ -97,6 +97,9 @@ func (p *proxied) Close() error { return errors.Join(p.Cluster.Close(), p.proxy.
 // Given implements target.Given.
 func (p *proxied) Given() bool { return target.IsGiven(p.Cluster) }
 
+// Operator returns the operator of the cluster, or nil.
+func (p *proxied) Operator() *target.Operator { return target.OperatorOf(p.Cluster) }
+
 // checkAnnouncesProxy checks that the nodes announce the proxy's ports. Servers without the cluster-announce options
 // would bypass the proxy. It closes the cluster if they do not.
 func checkAnnouncesProxy(ctx context.Context, started target.Cluster) error {

@@ -27,7 +27,7 @@ func (r *Recorder) Add(node string, ofHarness bool, e wire.Exchange) {
 
 // followForming records the harness's requests to nodes while they form a cluster.
 func (r *Recorder) followForming(c *Cluster) {
-	for _, m := range c.Members {
+	for _, m := range c.started() {
 		r.nodes = append(r.nodes, record.NodeRecord{Name: m.Name, ID: m.ID, Addr: m.Addr()})
 		m.setListener(func(e wire.Exchange) { r.Add(m.Name, true, e) })
 	}
@@ -45,7 +45,7 @@ func (r *Recorder) failedForming(c *Cluster) *record.Recording {
 
 // readLogs stops recording the nodes and reads their logs.
 func (r *Recorder) readLogs(c *Cluster) {
-	for i, m := range c.Members {
+	for i, m := range c.started() {
 		m.setListener(nil)
 		if reader, ok := m.Node.(target.LogReader); ok {
 			r.nodes[i].Log, _ = reader.Log()
@@ -55,11 +55,11 @@ func (r *Recorder) readLogs(c *Cluster) {
 
 // Follow records the state of the nodes, and from then on the harness's requests to them.
 func (r *Recorder) Follow(c *Cluster) {
-	for _, m := range c.Members {
+	for _, m := range c.started() {
 		r.nodes = append(r.nodes, record.NodeRecord{Name: m.Name, ID: m.ID, Addr: m.Addr()})
 	}
 	r.Snapshot(c, "before")
-	for _, m := range c.Members {
+	for _, m := range c.started() {
 		m.setListener(func(e wire.Exchange) { r.Add(m.Name, true, e) })
 	}
 }
@@ -87,7 +87,7 @@ func (r *Recorder) Snapshot(c *Cluster, when string) {
 	if r == nil || c == nil {
 		return
 	}
-	for i, m := range c.Members {
+	for i, m := range c.started() {
 		var now record.NodeState
 		if !m.Down {
 			now.ClusterNodes, _ = m.AskText(context.Background(), "CLUSTER", "NODES")

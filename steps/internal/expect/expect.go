@@ -75,6 +75,30 @@ func Parse(text string) (*Reply, error) {
 	return &Reply{text, func(v wire.Value) bool { return sameReply(want, v) }}, nil
 }
 
+// DiffersInWording reports whether a reply that does not match has the expected error codes, with other words after
+// them. Clients parse redirections as a whole.
+func (r *Reply) DiffersInWording(v wire.Value) bool {
+	if m := errorBegin.FindStringSubmatch(r.Text); m != nil {
+		return slices.ContainsFunc(strings.Split(strings.Trim(m[1], `"`), `" or "`), func(begin string) bool {
+			return sameReply(withoutProse(wire.Value{Kind: wire.Error, Text: begin}), withoutProse(v))
+		})
+	}
+	want, rest, err := parseValue(r.Text)
+	return err == nil && rest == "" && sameReply(withoutProse(want), withoutProse(v))
+}
+
+// withoutProse reduces the errors in a reply to what clients parse.
+func withoutProse(v wire.Value) wire.Value {
+	if code := v.ErrorCode(); v.IsError() && code != "MOVED" && code != "ASK" {
+		v.Text = code
+	}
+	v.Items = slices.Clone(v.Items)
+	for i, item := range v.Items {
+		v.Items[i] = withoutProse(item)
+	}
+	return v
+}
+
 // anything is the type of an expected value that every reply matches.
 const anything wire.Kind = '?'
 

@@ -27,6 +27,8 @@ type Failure struct {
 	Absent string
 	// Waited says how long the step waited, "38ms of 2s", or "".
 	Waited string
+	// Wording says that an error has the expected code, and only other words.
+	Wording bool
 	// OfClient says that a client library has failed, and not the cluster.
 	OfClient bool
 }

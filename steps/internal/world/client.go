@@ -133,7 +133,10 @@ func (w *World) CheckReply(m *cluster.Member, value wire.Value, text string) err
 	if f, failed := err.(*verdict.Failure); failed && !strings.Contains(want.Text, "wrong number of arguments") {
 		f.Absent = verdict.MissingCommandIn(w.Last.Request, value)
 	}
-	return err
+	if f, failed := err.(*verdict.Failure); failed && f.Absent == "" {
+		f.Wording = want.DiffersInWording(value)
+	}
+	return w.tolerateWording(err)
 }
 
 // Gives sends a command from the first client to a node, and checks the reply.

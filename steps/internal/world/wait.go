@@ -17,11 +17,11 @@ func (w *World) Within(timeouts int, holds func() error) error {
 	allowed := time.Duration(timeouts) * w.NodeTimeout
 	for {
 		w.Checks = checks
-		err := holds()
+		err := w.whileWaiting(holds)
 		used := time.Since(began)
 		if err == nil || used >= allowed || !canChange(err) {
 			w.recordWait(used, allowed)
-			return withTime(err, used, allowed)
+			return w.tolerateWording(withTime(err, used, allowed))
 		}
 		select {
 		case <-w.Ctx.Done():
@@ -58,9 +58,9 @@ func (w *World) Throughout(timeouts int, holds func() error) error {
 func (w *World) PollQuickly(limit time.Duration, holds func() error) error {
 	began := time.Now()
 	for pause := 100 * time.Microsecond; ; pause = min(2*pause, cluster.PollInterval) {
-		err := holds()
+		err := w.whileWaiting(holds)
 		if err == nil || time.Since(began) >= limit || !canChange(err) {
-			return err
+			return w.tolerateWording(err)
 		}
 		time.Sleep(pause)
 	}

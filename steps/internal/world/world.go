@@ -28,6 +28,7 @@ type Options struct {
 	Seed            uint64
 	OtherReplies    map[string]string // expected replies that differ in the target's version
 	Shares          bool              // it runs on a cluster of any shape that others use too
+	ChecksWording   bool              // the words of errors, besides their codes
 	ControllerFlags []string          // for the controllers that it starts
 	Library         *driver.Library   // that it judges, or nil
 	Patience        time.Duration     // for its recovery
@@ -64,6 +65,10 @@ type World struct {
 	step          string    // the text of the current step
 	StepBegan     time.Time
 	Checks        int
+	Wording       *verdict.Failure // the first error with other words than expected
+	WordingStep   int              // the index of its step
+	steps         int              // that have begun
+	waiting       int              // steps that poll
 	Waits         []reports.Wait
 	Writes        *reports.Writes
 	Policies      []reports.Policy     // of the Library
@@ -92,7 +97,7 @@ func New(ctx context.Context, o Options) *World {
 }
 
 // BeginStep notes the step that runs next, for the report.
-func (w *World) BeginStep(text string) { w.step, w.StepBegan = text, time.Now() }
+func (w *World) BeginStep(text string) { w.step, w.StepBegan, w.steps = text, time.Now(), w.steps+1 }
 
 // EndSteps stops the background clients, and records the state that the last step has left.
 func (w *World) EndSteps() {

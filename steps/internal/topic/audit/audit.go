@@ -26,10 +26,12 @@ type audit struct {
 	nodes       []node
 	nodeTimeout time.Duration
 	load        load
-	trace       func(node string, e wire.Exchange) // nil: requests are not recorded
-	clients     []*client
-	watchers    []*watcher
-	gate        sync.RWMutex // clients hold it for each turn; locking it pauses them
+	// movesByAdapter says that the server moves slots in its own way, and may ask any client to try again meanwhile.
+	movesByAdapter bool
+	trace          func(node string, e wire.Exchange) // nil: requests are not recorded
+	clients        []*client
+	watchers       []*watcher
+	gate           sync.RWMutex // clients hold it for each turn; locking it pauses them
 
 	mutex      sync.Mutex
 	round      *round

@@ -147,7 +147,7 @@ func (c *client) do(commands [][]string) (reply wire.Value, node int, o outcome)
 		case code == "ASK" && next >= 0:
 			c.observeOnce(record.Asked, c.nodes[node].name)
 			node, sent = next, slices.Concat([][]string{{"ASKING"}}, commands)
-		case code == "TRYAGAIN" && len(commands) > 1:
+		case code == "TRYAGAIN" && (len(commands) > 1 || c.movesByAdapter):
 			return reply, node, refused
 		default:
 			c.noteRefusal(c.nodes[node].name, reply, commands[0])

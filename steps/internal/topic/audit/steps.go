@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
@@ -65,6 +66,7 @@ func (t *topic) start(keys int, slotList, with string) error {
 		round: newRound(nil), lines: map[string]wire.NodeLine{}, names: map[string]string{},
 		replaced: map[string]bool{}, receivers: map[string]bool{}, requested: map[string]time.Time{},
 		seen: map[record.State]bool{}}
+	a.movesByAdapter = t.Operator(target.Move) != nil
 	a.ctx, a.stop = context.WithCancel(t.Ctx)
 	for _, m := range t.Cluster.Members {
 		a.nodes = append(a.nodes, node{m.Name, m.Addr()})

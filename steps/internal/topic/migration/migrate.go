@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
@@ -123,6 +124,13 @@ func (t *topic) primariesAfterFailovers(asked string) ([]*cluster.Member, error)
 }
 
 func (t *topic) moveSlots(from, to int, source, destination string) error {
+	ends, err := t.Nodes(source + ", " + destination)
+	if err != nil {
+		return err
+	}
+	if o := t.Operator(target.Move); o != nil {
+		return t.Operated(target.Move, o.Move(t.Ctx, wire.SlotRange{From: from, To: to}, ends[0].Node, ends[1].Node))
+	}
 	for slot := from; slot <= to; slot++ {
 		if err := t.openSlot(slot, source, destination); err != nil {
 			return err
@@ -341,14 +349,14 @@ func (t *topic) dumpsSurvive(from, to string) error {
 		return err
 	}
 	source, key := members[0], "hello"
-	target := "{hello}restored"
+	restored := "{hello}restored"
 	for _, text := range encodings(t.Random()) {
 		payload, err := t.dump(source, key, text)
 		if err != nil {
 			return err
 		}
 		values, err := t.Client("first").Pipeline(members[1], []string{"ASKING"},
-			[]string{"RESTORE", target, "0", payload, "REPLACE"}, []string{"ASKING"}, []string{"GET", target})
+			[]string{"RESTORE", restored, "0", payload, "REPLACE"}, []string{"ASKING"}, []string{"GET", restored})
 		if err != nil {
 			return err
 		}

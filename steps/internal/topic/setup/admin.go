@@ -11,6 +11,8 @@ import (
 func (t *topic) administrationActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`node `+step.Node+` meets node `+step.Node, t.meets),
+		step.Define(`node `+step.Node+` joins the cluster`, t.Join),
+		step.Define(`node `+step.Node+` is promoted`, t.Promote),
 		step.Define(`node `+step.Node+` is given slots (\d+)-(\d+)`, t.addSlots),
 		step.Define(`node `+step.Node+` is given the (even|odd) slots`, t.addEverySecondSlot),
 		step.Define(`the other nodes forget node `+step.Node, t.othersForget),

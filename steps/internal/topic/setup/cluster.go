@@ -11,6 +11,7 @@ import (
 func (t *topic) setupActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(strings.Trim(catalogue.ClusterSentence.String(), "^$"), t.givenCluster).OnAnyShapeIf(4, ""),
+		step.Define(strings.Trim(catalogue.GrowingSentence.String(), "^$"), t.givenGrowingCluster),
 		step.Define(strings.Trim(catalogue.StrangersSentence.String(), "^$"), t.givenUnconnectedNodes),
 		step.Define(strings.Trim(catalogue.AloneSentence.String(), "^$"),
 			func() error { return t.TakeCluster(catalogue.Shape{Primaries: 1, Alone: true}) }).OnAnyShape(),
@@ -24,6 +25,11 @@ func (t *topic) givenCluster(primaries, replicas, spares, option, value string) 
 		return err
 	}
 	return t.SetOption(option, value)
+}
+
+func (t *topic) givenGrowingCluster(primaries, replicas, newcomers string) error {
+	return t.TakeCluster(catalogue.Shape{Primaries: parse.Number(primaries), Replicas: parse.Number(replicas),
+		Newcomers: parse.Number(newcomers)})
 }
 
 func (t *topic) givenUnconnectedNodes(count string) error {
