@@ -46,6 +46,10 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"bus-port":          checkedAtStart,
 		"append-only":       checkedAtStart,
 		"full-disk":         requires[target.DiskFiller]("fill a node's disk"),
+		"epochs":            checkedAsPremise,
+		"redis-bus":         checkedAsPremise,
+		"elections":         checkedAsPremise,
+		"key-counts":        checkedAsPremise,
 		cluster.AtomicMoves: cluster.AtomicMissing,
 		replicateNoOne:      replicateNoOneMissing,
 		databases:           databasesMissing,
@@ -140,13 +144,17 @@ func requires[A any](what string) func(context.Context, target.Node) string {
 	}
 }
 
-// requiresNodesConf is like requires, and also checks that the server writes the file. Other errors of reading it are
-// left to the scenarios, which report them.
+// requiresNodesConf is like requires, and also checks that the server writes the file, in Redis's format. Other errors
+// of reading it are left to the scenarios, which report them.
 func requiresNodesConf[A any](what string) func(context.Context, target.Node) string {
 	return func(ctx context.Context, n target.Node) string {
 		if reader, ok := n.(target.ConfReader); ok {
-			if _, err := reader.NodesConf(); errors.Is(err, fs.ErrNotExist) {
+			text, err := reader.NodesConf()
+			if errors.Is(err, fs.ErrNotExist) {
 				return "the server writes no nodes.conf into its folder"
+			}
+			if reason := foreignNodesConf(text); reason != "" {
+				return reason
 			}
 		}
 		return requires[A](what)(ctx, n)

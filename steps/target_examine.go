@@ -110,6 +110,9 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	if err := c.tryAbilities(ctx, node, options, c.neededAbilities(p.chosen, o)); err != nil {
 		return err
 	}
+	if err := c.findPremises(ctx, probed, options, c.neededAbilities(p.chosen, o)); err != nil {
+		return err
+	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}

@@ -26,6 +26,8 @@ type Cluster struct {
 	Members []*Member
 	Shared  *Shared       // set if others use the cluster too
 	Faults  *faults.Proxy // the proxy for all links, or nil
+	// Missing has the abilities that the server lacks, with the reason; see Has.
+	Missing map[string]string
 	// NoEpochs is set if the server cannot assign config epochs.
 	NoEpochs bool
 	// keysOnly is set for a static cluster that does not show its topology in CLUSTER NODES as Redis would. Only the

@@ -141,7 +141,7 @@ func (keptOpen) Close() error { return nil }
 // build forms a cluster of the shape from running nodes.
 func (p *Pool) build(ctx context.Context, started target.Cluster, s catalogue.Shape) (*Cluster, error) {
 	if p.IsOfOthers() {
-		return adopt(ctx, started, s)
+		return adopt(ctx, started, s, p.Missing)
 	}
 	if p.Exists {
 		if err := reset(ctx, started, p.NodeTimeout); err != nil {
@@ -152,6 +152,7 @@ func (p *Pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 	if err != nil {
 		return nil, err
 	}
+	c.Missing = p.Missing
 	var forming *Recorder
 	if p.Records {
 		forming = &Recorder{}

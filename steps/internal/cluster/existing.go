@@ -23,8 +23,8 @@ var otherShape = reports.Lack{Of: reports.LackShape}
 
 // adopt names the nodes of a formed cluster A, B, C in the order of their slots, replicas after their primaries. It
 // changes nothing. A cluster of another shape does not fit the scenario.
-func adopt(ctx context.Context, started target.Cluster, s catalogue.Shape) (*Cluster, error) {
-	c := &Cluster{Cluster: started, Shape: s}
+func adopt(ctx context.Context, started target.Cluster, s catalogue.Shape, lacks map[string]string) (*Cluster, error) {
+	c := &Cluster{Cluster: started, Shape: s, Missing: lacks}
 	byID := map[string]*Member{}
 	for _, n := range started.Nodes() {
 		m := &Member{Node: n, Name: n.Name(), Access: access.Of(ctx)}

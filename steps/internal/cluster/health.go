@@ -83,7 +83,10 @@ func (c *Cluster) agreedConfig(ctx context.Context) (string, error) {
 		return c.singleNodeConfig(ctx), nil
 	}
 	err := c.eachView(ctx, func(v *View) string {
-		own := v.Configuration() + v.epochs()
+		own := v.Configuration()
+		if c.Has(ConfigEpochs) {
+			own += v.epochs()
+		}
 		if agreed == "" {
 			agreed = own
 		}

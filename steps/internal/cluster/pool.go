@@ -33,6 +33,9 @@ type PoolOptions struct {
 	Allowed     Permission    // on a cluster that exists
 	Records     bool          // record requests while a cluster forms, in case it fails
 
+	// Missing has the abilities that the target lacks, with the reason.
+	Missing map[string]string
+
 	// OnLeftover is called with the last scenario of a cluster that could not be cleaned up.
 	OnLeftover func(*catalogue.Scenario, error)
 }

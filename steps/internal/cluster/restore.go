@@ -9,9 +9,17 @@ import (
 
 // restore empties the cluster and checks that its configuration is unchanged.
 func (c *Cluster) restore(ctx context.Context) error {
+	restore := c.restoreSeveralNodes
 	if c.Shape.Nodes() == 1 {
-		return c.restoreSingleNode(ctx)
+		restore = c.restoreSingleNode
 	}
+	if err := restore(ctx); err != nil || c.Has(KeyCounts) {
+		return err
+	}
+	return c.flushUncounted(ctx)
+}
+
+func (c *Cluster) restoreSeveralNodes(ctx context.Context) error {
 	if c.Faults != nil {
 		c.Faults.Change((*faults.Rules).Heal)
 		c.Faults.Log.Clear()

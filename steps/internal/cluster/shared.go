@@ -46,7 +46,11 @@ func (p *Pool) Share(ctx context.Context, s catalogue.Shape, trusted bool) (*Clu
 	if err != nil {
 		return nil, err
 	}
-	return adoptShared(wire.Through(ctx, nil), started, s, p.Allowed, trusted)
+	c, err := adoptShared(wire.Through(ctx, nil), started, s, p.Allowed, trusted)
+	if err == nil {
+		c.Missing = p.Missing
+	}
+	return c, err
 }
 
 // adoptShared assigns the scenario's names to nodes of the cluster. It fails if the cluster has too few.

@@ -57,6 +57,9 @@ func agreesWithInfo(ctx context.Context, v *cluster.View) error {
 	if err != nil {
 		return nil // no answer, nothing to compare
 	}
+	if !v.Cluster.Has(cluster.ConfigEpochs) {
+		delete(info, "cluster_my_epoch")
+	}
 	// Before Redis 6.0, a replica has its own epoch in CLUSTER NODES and that of its primary in CLUSTER INFO.
 	for _, l := range v.Lines {
 		if l.ID == own.PrimaryID && info["cluster_my_epoch"] == fmt.Sprint(l.ConfigEpoch) {

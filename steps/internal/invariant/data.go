@@ -32,7 +32,7 @@ type nodeData struct {
 	keys    []string // sorted
 	replica bool
 	synced  bool   // the link to its primary is up
-	offset  string // replication id and offset
+	offset  string // replication id and offset; "": it has no replication id
 
 	libraries []string // source of each function library, sorted; nil: the node has no functions, or hides them
 }
@@ -162,7 +162,9 @@ func readData(w *world.World, p inspector) *nodeData {
 	info := wire.ParseInfo(replies[2].Text)
 	d.replica = info["role"] == "slave"
 	d.synced = info["master_link_status"] == "up"
-	d.offset = info["master_replid"] + " " + info["master_repl_offset"]
+	if id := info["master_replid"]; id != "" { // without it, offsets need not be positions in the same stream
+		d.offset = id + " " + info["master_repl_offset"]
+	}
 	for _, library := range replies[3].Items {
 		code, _ := library.Get("library_code")
 		d.libraries = append(d.libraries, code.Text)
@@ -173,6 +175,9 @@ func readData(w *world.World, p inspector) *nodeData {
 
 // countsMatch compares the keys with DBSIZE and with COUNTKEYSINSLOT of their slots.
 func (d *nodeData) countsMatch() error {
+	if !d.v.Cluster.Has(cluster.KeyCounts) {
+		return nil
+	}
 	if d.count != len(d.keys) {
 		return verdict.Violated(d.m.Name, "node %s lists %d keys, but its DBSIZE is %d", d.m.Name, len(d.keys), d.count)
 	}

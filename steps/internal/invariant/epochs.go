@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
@@ -8,6 +9,9 @@ import (
 // epochsNeverDecrease reads the epochs once more and reports any decrease during the scenario. CLUSTER RESET HARD gives
 // a node a new id and new epochs.
 func epochsNeverDecrease(w *world.World) error {
+	if !w.Cluster.Has(cluster.ConfigEpochs) {
+		return nil
+	}
 	for _, m := range w.Cluster.Running() {
 		id, err := m.AskText(w.Ctx, "CLUSTER", "MYID")
 		if err != nil {

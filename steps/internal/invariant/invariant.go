@@ -46,6 +46,9 @@ func NoCrash(w *world.World) error {
 
 // noDoubleVote checks the votes that puppets and the proxy have seen.
 func noDoubleVote(w *world.World) error {
+	if !w.Cluster.Has(cluster.Elections) {
+		return nil
+	}
 	logs := map[string]*bus.Log{}
 	if w.Cluster.Faults != nil {
 		logs["a node"] = &w.Cluster.Faults.Log

@@ -16,12 +16,12 @@ import (
 // MatchesNodesConf compares a node's view with its nodes.conf, which it would load after a restart.
 func MatchesNodesConf(v *cluster.View) error {
 	reader, ok := v.Of.Node.(target.ConfReader)
-	if !ok || v.Of.Unwritable {
+	if !ok || v.Of.Unwritable || !v.Cluster.Has(cluster.NodesConf) {
 		return nil
 	}
 	text, err := reader.NodesConf()
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // it was wiped, or the server has none, which the report lists among what the target lacks
+		return nil // it was wiped
 	}
 	if err != nil {
 		return fmt.Errorf("reading nodes.conf of node %s: %w", v.Of.Name, err)

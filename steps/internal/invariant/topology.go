@@ -72,7 +72,8 @@ func contradiction(v *cluster.View) error {
 				owners[slot] = uint16(i + 1)
 			}
 		}
-		if l.HasFlag("master") && l.SlotCount() > 0 && !(v.Cluster.NoEpochs && l.ConfigEpoch == 0) {
+		hasEpoch := v.Cluster.Has(cluster.ConfigEpochs) && !(v.Cluster.NoEpochs && l.ConfigEpoch == 0)
+		if l.HasFlag("master") && l.SlotCount() > 0 && hasEpoch {
 			if other := epochs[l.ConfigEpoch]; other != "" {
 				return verdict.Violated(v.Of.Name, "%s and %s have the same config epoch %d on node %s", other, name,
 					l.ConfigEpoch, v.Of.Name)
