@@ -28,7 +28,7 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 	}
 	report := o.newReport(p)
 	var c *candidate
-	climbed, others := p.split()
+	climbed, others := p.split(o.Part)
 	batches := p.batches(climbed)
 	if len(others) > 0 {
 		batches = append(batches, others)
@@ -69,9 +69,9 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 }
 
 // split returns the scenarios that decide a target's rung, and the others.
-func (p *plan) split() (climbed, others catalogue.Catalogue) {
+func (p *plan) split(part string) (climbed, others catalogue.Catalogue) {
 	for _, s := range p.chosen {
-		if s.Suite() == reports.SuiteCore {
+		if s.Suite() == reports.SuiteCore || part == reports.SuiteCompat {
 			climbed = append(climbed, s)
 		} else {
 			others = append(others, s)

@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,8 +47,11 @@ const playedFile = "storm.feature"
 // Target describes the target, and says whether it can be tested.
 func (p *Player) Target() reports.Target { return p.candidate.report }
 
-// Lacks says why the target or this machine lacks the ability of a @needs: tag, or returns "".
-func (p *Player) Lacks(ability string) string { return p.candidate.missing[ability] }
+// Lacks says why the target or this machine lacks the ability of a @needs: tag or a command that forms clusters, or
+// returns "".
+func (p *Player) Lacks(ability string) string {
+	return cmp.Or(p.candidate.missing[ability], p.candidate.missingCommands[ability])
+}
 
 // KnownFault returns the fault for which the target's release fails a scenario of the suite, or nil.
 func (p *Player) KnownFault(id string) *reports.Declared {

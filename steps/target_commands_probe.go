@@ -122,7 +122,7 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 		}
 	}
 	for _, tag := range s.Tags {
-		if name, is := strings.CutPrefix(tag, "@cmd:"); is {
+		if name, is := strings.CutPrefix(tag, "@cmd:"); is && !c.adapterReplaces(s, taggedCommand(name)) {
 			needed = append(needed, taggedCommand(name))
 		}
 	}

@@ -64,16 +64,20 @@ Feature: A cluster of one node
       Then "CLUSTER SHARDS" sent to node A gives array of 1
       And CLUSTER SHARDS on node A gives node A the role bulk "master"
 
-    @id:basics/modes/1 @must @core @compat @harmless
+    @id:basics/modes/1 @must @core @harmless
     Scenario Outline: <command> is accepted by a node without replicas
       Given a node that serves every slot
       Then "<command>" sent to node A gives simple "OK"
 
+      @compat
       Examples:
         | command   |
         | READONLY  |
         | READWRITE |
-        | ASKING    |
+
+      Examples:
+        | command |
+        | ASKING  |
 
     @id:basics/select/1 @must @core @harmless
     Scenario: Only database 0 can be selected in cluster mode

@@ -57,9 +57,9 @@ type Climb struct {
 	First *Case
 }
 
-// Climb returns a target's position by the must-cases of the core, or by all if the report has none of the core. A case
-// that needs a missing command has not passed. Cases that could not run prove nothing, so a rung on which too few ran
-// is not reached. The second result is false if no case on the ladder ran.
+// Climb returns a target's position by the must-cases of the core, or by all if the report has none of the core or only
+// SuiteCompat. A case that needs a missing command has not passed. Cases that could not run prove nothing, so a rung on
+// which too few ran is not reached. The second result is false if no case on the ladder ran.
 func (r *Report) Climb(target string) (c Climb, climbed bool) {
 	results := r.ResultsOn(target)
 	for _, rung := range r.Ladder {
@@ -108,7 +108,8 @@ func (r *Report) OnRung(rung Rung, results map[string]*Result) Climb {
 // decides returns whether a case counts for the ladder.
 func (r *Report) decides() func(*Case) bool {
 	hasCore := slices.ContainsFunc(r.Cases, func(k Case) bool { return k.Suite() == SuiteCore })
-	return func(k *Case) bool { return !hasCore || k.Suite() == SuiteCore }
+	onlyCompat := !slices.ContainsFunc(r.Cases, func(k Case) bool { return !k.IsIn(SuiteCompat) })
+	return func(k *Case) bool { return !hasCore || onlyCompat || k.Suite() == SuiteCore }
 }
 
 // count counts some of the must-cases that apply to the target's version and can run on this machine.

@@ -36,6 +36,10 @@ func (r *Report) LadderText(target string) string {
 			at.Cases+at.Unseen)
 		b.WriteString(r.knownFaultsText(rung, results))
 	}
+	if r.IsCompatible(target) {
+		fmt.Fprintf(&b, "\ncluster clients work with %s: %s %s\n", text.OneLine(target, 0), SuiteCompat,
+			r.InSuite(target, SuiteCompat).Count())
+	}
 	if r.IsCorrect(target) {
 		fmt.Fprintf(&b, "\n%s is a correct Redis Cluster: %s\n", text.OneLine(target, 0), r.SuiteWords(target))
 	}

@@ -38,8 +38,24 @@ func (r *Report) rerun(spec string, client *Client, ids []string) string {
 		}
 	}
 	for _, flag := range slices.Sorted(maps.Keys(r.Flags)) {
+		if (flag == "form" || flag == "adapter") && !slices.Contains(r.Adapted(), spec) {
+			continue
+		}
 		words = append(words, "--"+flag+"="+text.ShellQuote(r.Flags[flag]))
 	}
 	words = append(words, "--seed", strconv.FormatUint(r.Seed, 10))
 	return strings.Join(words, " ")
+}
+
+// Adapted returns the targets that --adapter or --form were for, as on a command line. If no target is known to have
+// had an adapter, these are all.
+func (r *Report) Adapted() []string {
+	known := slices.ContainsFunc(r.Targets, func(t Target) bool { return len(t.Operations) > 0 })
+	var texts []string
+	for _, t := range r.Targets {
+		if (!known || len(t.Operations) > 0) && !slices.Contains(texts, t.Text()) {
+			texts = append(texts, t.Text())
+		}
+	}
+	return texts
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -39,7 +40,8 @@ func Ladder(version string) *cobra.Command {
 		Short: "Show which rung of the ladder a server has reached, what to build next, and its first failure",
 		Long: "Show which rung of the ladder a server has reached, what to build next, and its first failure.\n\n" +
 			"Tests the core rung by rung, and stops at the first multi-node rung that fails. Once the core has " +
-			"passed, it tests the rest, unless --suite is core. With --watch it repeats " +
+			"passed, it tests the rest, unless --suite is core. A server without a cluster bus climbs --suite " +
+			"compat, with --adapter. With --watch it repeats " +
 			"whenever the program changes, starting with the last failure.\n\n" +
 			"Exit codes: 0 top rung reached; 1 a failure or missing command; 3 the server did not start; 4 wrong " +
 			"command line.",
@@ -157,12 +159,37 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 		fmt.Fprintf(out, "%s cannot be tested%s: %s\n", joined.Name, further, joined.Reason)
 		return failed, &reports.ExitError{Code: reports.ExitHarness}
 	}
+	if f.part != reports.SuiteCompat && slices.ContainsFunc(report.ToBuild(joined.Name), isMeet) {
+		if err := f.goOnWithoutMeet(ctx, out, joined); err != nil {
+			return failed, err
+		}
+	}
 	reached, climbed := report.Climb(joined.Name)
 	failsIn := func(suite string) bool { return report.InSuite(joined.Name, suite).First != nil }
 	if !climbed || reached.Next.Number != 0 || slices.ContainsFunc(reports.Suites(), failsIn) {
 		return failed, &reports.ExitError{Code: reports.ExitUnexpected}
 	}
 	return failed, nil
+}
+
+func isMeet(missing reports.ToBuild) bool { return missing.Command == "CLUSTER MEET" }
+
+// goOnWithoutMeet says what a server without CLUSTER MEET can still earn, and tests that if it has an adapter.
+func (f *ladderFlags) goOnWithoutMeet(ctx context.Context, out io.Writer, t reports.Target) error {
+	fmt.Fprint(out, "\nOnly a peer of Redis needs CLUSTER MEET and the bus. ")
+	if len(t.Operations) == 0 || f.part != "" {
+		fmt.Fprint(out, "To show that cluster clients work with a server that is\noperated in another way, give it "+
+			"--adapter PROGRAM (docs/adapters.md), and climb --suite compat.\n")
+		return nil
+	}
+	fmt.Fprint(out, "This is what cluster clients need (--suite compat):\n\n")
+	compat := *f
+	compat.part = reports.SuiteCompat
+	_, err := compat.climb(ctx, out)
+	if ended := (*reports.ExitError)(nil); errors.As(err, &ended) && ended.Code == reports.ExitUnexpected {
+		return nil
+	}
+	return err
 }
 
 // watched returns the files in the words of a target: the program and its scripts.

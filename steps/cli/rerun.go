@@ -100,12 +100,8 @@ func (f *runFlags) toRepeat() map[string]string {
 
 // takeFlags sets the flags of an earlier run that the command has and that the command line does not set.
 func takeFlags(cmd *cobra.Command, earlier *reports.Report, adapters *catalog.Adapters) error {
-	if adapters.Form+adapters.Adapter == "" {
-		for _, t := range earlier.Targets {
-			if !slices.Contains(adapters.Owners, t.Text()) {
-				adapters.Owners = append(adapters.Owners, t.Text())
-			}
-		}
+	if adapters.Form+adapters.Adapter == "" && earlier.Flags["form"]+earlier.Flags["adapter"] != "" {
+		adapters.Owners = earlier.Adapted()
 	}
 	for name, value := range earlier.Flags {
 		// permissions must be given again for each run

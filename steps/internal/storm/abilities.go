@@ -97,6 +97,7 @@ func (s *search) examine(ctx context.Context) abilities {
 		canControl} {
 		can[name] = s.player.Lacks(name) == ""
 	}
+	s.examineAdapter(can)
 	var names, features []string
 	for name, feature := range probes(s.player.Target().Kind == "mix") {
 		names, features = append(names, name), append(features, feature)

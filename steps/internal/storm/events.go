@@ -25,6 +25,7 @@ const (
 	anybody actor = iota
 	operator
 	controller
+	adapter
 )
 
 // class says what else may happen during an event without taking away what the event demands.
@@ -94,13 +95,13 @@ var kinds = append([]*kind{
 	{name: "interrupted-managed-move", does: "an end of the controller's move is killed while a slot is open",
 		class: move, weight: 6, twoShards: true, replicas: 1, needs: []string{canKill, canRestart}, by: controller,
 		write: (*script).interruptedManagedMove},
-}, damagedKinds()...)
+}, slices.Concat(damagedKinds(), adapterKinds)...)
 
 func (k *kind) isPossible(h *history, can abilities) bool {
 	if h.twoDatabases && slices.Contains(k.needs, canMoveAtOnce) && !can[canMoveDatabases] {
 		return false
 	}
-	return h.replicas >= k.replicas && can.all(k.needs...) &&
+	return h.replicas >= k.replicas && can.all(k.needs...) && k.whyOperatedOtherwise(can) == "" &&
 		(k.by == anybody || (k.by == controller) == (h.controllers > 0))
 }
 

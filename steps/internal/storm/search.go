@@ -208,6 +208,9 @@ func atOnce[T, R any](items []T, do func(T) R) []R {
 
 // whyNever says why no history of this storm can have a kind of event, or returns "".
 func (s *search) whyNever(k *kind) string {
+	if reason := k.whyOperatedOtherwise(s.can); reason != "" {
+		return reason
+	}
 	for _, need := range k.needs {
 		if reason := s.player.Lacks(need); reason != "" {
 			return reason

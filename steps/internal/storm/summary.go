@@ -109,6 +109,9 @@ func newSummary(t reports.Target, o *Options) *Summary {
 func (s *Summary) noteAbilities(of *search) {
 	s.LeftOut = map[string]string{}
 	for _, k := range of.allowed {
+		if k.by == adapter && len(of.Events) == 0 && len(of.player.Target().Operations) == 0 {
+			continue // nobody misses it
+		}
 		if reason := of.whyNever(k); reason != "" && (k.by == anybody || (k.by == controller) == s.Control) {
 			s.LeftOut[k.name] = reason
 		}
