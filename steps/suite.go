@@ -75,6 +75,7 @@ func runOnTarget(ctx context.Context, c *candidate, chosen catalogue.Catalogue, 
 	s.pool = cluster.NewPool(cluster.PoolOptions{
 		Target: c.target, NodeTimeout: c.nodeTimeout, FormLimit: o.timeToForm(c.nodeTimeout), AtOnce: atOnce.least,
 		Exists: c.exists, Allowed: o.permission(), Records: o.Record != nil, OnLeftover: l.leftBehind,
+		Wording: &c.wording,
 	}, runnable)
 	defer s.pool.Close()
 	s.run(ctx, c.report.Name, o.Features, runnable)

@@ -8,6 +8,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/expect"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
@@ -18,14 +19,9 @@ type request struct {
 	raw           bool   // written as bytes; only the command's name is read
 }
 
-// malformedRequest matches expected errors about a malformed request. Servers under development answer such a request
-// as if they did not have the command.
-var malformedRequest = regexp.MustCompile(
-	`(?i)\b(unknown|wrong number|syntax|invalid|not an integer|out of range)\b|begins with "ERR"$`)
-
 // revealsSupport reports whether the reply to the request shows if the server has the command.
 func (r request) revealsSupport() bool {
-	return !r.raw && !malformedRequest.MatchString(r.expectedError)
+	return !r.raw && !verdict.MalformedRequest.MatchString(r.expectedError)
 }
 
 // rawCommand matches the name of the first command in quoted bytes.

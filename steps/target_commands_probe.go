@@ -80,9 +80,38 @@ var neverProbed = regexp.MustCompile(
 	`^(SHUTDOWN|DEBUG( .*)?|QUIT|MONITOR|P?SYNC|REPLICAOF|SLAVEOF|WAIT|WAITAOF|B[LRZ].*|XREAD|` +
 		`CLIENT .*|CONFIG (SET|REWRITE)|CLUSTER (MEET|FAILOVER|REPLICATE)|MIGRATE)$`)
 
+// learnWording asks a node for made-up commands, to recognize its answer to those that it does not have. A cluster that
+// others may use is asked as little as possible.
+func (c *candidate) learnWording(ctx context.Context, n *probedNode) error {
+	for _, container := range append([]string{""}, show.Containers...) {
+		if neverProbed.MatchString(container) || c.exists && container != "" && container != "CLUSTER" {
+			continue
+		}
+		for _, request := range verdict.MadeUpRequests(container) {
+			reply, err := n.ask(ctx, request...)
+			if endsProbing(ctx, err) {
+				return err
+			}
+			if err != nil {
+				break
+			}
+			c.wording.Learn(container, reply)
+		}
+	}
+	return nil
+}
+
+// endsProbing reports whether no further request can be tried after this error.
+func endsProbing(ctx context.Context, err error) bool {
+	var lost *lostNodeError
+	return err != nil && ctx.Err() != nil || errors.As(err, &lost)
+}
+
 // findMissingCommands returns the commands that a node does not have, with its replies. It tries those for forming
 // clusters and those of the scenarios. One accepted form of a command is enough.
-func findMissingCommands(ctx context.Context, n *probedNode, chosen catalogue.Catalogue) (map[string]string, error) {
+func (c *candidate) findMissingCommands(
+	ctx context.Context, n *probedNode, chosen catalogue.Catalogue,
+) (map[string]string, error) {
 	asked := formingCommands(n)
 	for _, s := range chosen {
 		for _, r := range requestsOf(s) {
@@ -98,10 +127,11 @@ func findMissingCommands(ctx context.Context, n *probedNode, chosen catalogue.Ca
 			continue
 		}
 		reply, err := n.ask(ctx, args...)
-		if lost := (*lostNodeError)(nil); err != nil && ctx.Err() != nil || errors.As(err, &lost) {
+		if endsProbing(ctx, err) {
 			return nil, err
 		}
-		if there[name] = verdict.MissingCommandIn(args, reply) == ""; there[name] {
+		if there[name] = c.wording.MissingCommandIn(args, reply) == ""; there[name] {
+			c.wording.Has(name)
 			delete(absent, name)
 		} else {
 			absent[name] = reply.Brief()

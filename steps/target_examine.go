@@ -32,6 +32,7 @@ type candidate struct {
 	missing         map[string]string  // abilities it lacks, with the reason
 	pauseRefused    bool               // its nodes can be paused, but not on this machine
 	missingCommands map[string]string  // missing commands, with its replies
+	wording         verdict.Wording    // how it refuses them
 	crashes         []string           // on commands that were probed
 	static          bool               // its nodes get their topology when they start
 	exists          bool               // the harness did not start it
@@ -88,12 +89,15 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	if err := checkCanFail(ctx, probed); err != nil {
 		return err
 	}
+	if err := c.learnWording(ctx, probed); err != nil {
+		return err
+	}
 	if !c.exists {
 		if err := checkConcurrentClients(ctx, node); err != nil {
 			return err
 		}
 		c.static = target.IsGiven(started)
-		if c.missingCommands, err = findMissingCommands(ctx, probed, p.chosen); err != nil {
+		if c.missingCommands, err = c.findMissingCommands(ctx, probed, p.chosen); err != nil {
 			return err
 		}
 		if c.missingCommands[meetCommand] == "" &&

@@ -29,6 +29,8 @@ type partialServer struct {
 	id  string // the reply to CLUSTER MYID
 	// isDown makes it refuse all keys.
 	isDown bool
+	// refusal is its error for other commands; "": that of Redis.
+	refusal string
 }
 
 func (y *partialServer) Spec() string { return "exec:partial" }
@@ -42,7 +44,7 @@ func (y *partialServer) Start(_ context.Context, t target.Topology) (target.Clus
 			return nil, err
 		}
 		n := &partialNode{name: target.Name(i), listener: listener, has: y.has, id: y.id, isDown: y.isDown,
-			keys: map[string]string{}}
+			refusal: y.refusal, keys: map[string]string{}}
 		c.nodes = append(c.nodes, n)
 		go n.serve()
 	}
@@ -66,6 +68,7 @@ type partialNode struct {
 	has      []string
 	id       string
 	isDown   bool
+	refusal  string
 	mutex    sync.Mutex
 	keys     map[string]string
 }
@@ -130,6 +133,9 @@ func (n *partialNode) answer(args []string) string {
 			return bulkReply(n.id + " " + n.Addr() + "@1 myself,master - 0 0 1 connected 0-16383")
 		}
 		return "-ERR wrong number of arguments for '" + args[0] + "' command\r\n"
+	}
+	if n.refusal != "" {
+		return "-" + n.refusal + "\r\n"
 	}
 	return "-ERR unknown command '" + args[0] + "'\r\n"
 }

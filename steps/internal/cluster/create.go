@@ -24,6 +24,7 @@ func (p *Pool) create(ctx context.Context, s catalogue.Shape) (*Cluster, error) 
 		return nil, err
 	}
 	ctx = secure.With(secure.With(ctx, secure.Of(p.Target)), kit)
+	ctx = verdict.WithWording(ctx, p.Wording)
 	start := p.start
 	if p.Exists {
 		start = p.find

@@ -28,6 +28,8 @@ type Member struct {
 	Access access.Access // TLS and password for connections of the harness
 	kit    *secure.Kit   // that of the cluster
 
+	Wording *verdict.Wording // how its server refuses commands that it does not have
+
 	PlainPort string // port for clients without TLS, if a scenario opened one
 
 	Down bool // killed, stopped or paused by the scenario
@@ -44,11 +46,16 @@ type Member struct {
 	observer *wire.Conn // the harness's own connection
 }
 
-// identify reads the node's id. Without CLUSTER MYID, the id comes from CLUSTER NODES or stays empty.
+// identify reads the node's id. If it refuses CLUSTER MYID, the id comes from CLUSTER NODES or stays empty.
 func (m *Member) identify(ctx context.Context) error {
+	m.Wording = verdict.WordingIn(ctx)
 	id, err := m.AskWithin(ctx, SetupLimit, "CLUSTER", "MYID")
-	if err != nil || verdict.IsUnknownCommand(id) {
+	if err != nil {
 		return err
+	}
+	if id.IsError() {
+		m.ID = m.listedID(ctx)
+		return nil
 	}
 	if !IDPattern.MatchString(id.Text) {
 		return &verdict.Failure{Node: m.Name,
@@ -57,6 +64,23 @@ func (m *Member) identify(ctx context.Context) error {
 	}
 	m.ID = id.Text
 	return nil
+}
+
+// listedID returns the id that the node gives itself in CLUSTER NODES, or "".
+func (m *Member) listedID(ctx context.Context) string {
+	text, _ := m.AskText(ctx, "CLUSTER", "NODES")
+	lines, _ := wire.ParseNodes(text) // whoever needs the list reports what is wrong with it
+	for _, l := range lines {
+		if l.HasFlag("myself") {
+			return l.ID
+		}
+	}
+	return ""
+}
+
+// lacks reports whether a reply says that the server does not have the command of a well-formed request.
+func (m *Member) lacks(reply wire.Value, request ...string) bool {
+	return m.Wording.MissingCommandIn(request, reply) != ""
 }
 
 // Host returns the host of the node's address for clients.
@@ -141,7 +165,7 @@ func (m *Member) AskText(ctx context.Context, args ...string) (string, error) {
 	case wire.Simple, wire.Bulk, wire.Verbatim:
 		return reply.Text, nil
 	}
-	if command := verdict.MissingCommandIn(args, reply); command != "" {
+	if command := m.Wording.MissingCommandIn(args, reply); command != "" {
 		return "", &verdict.MissingCommand{Command: command, Node: m.Name, Reply: reply.String()}
 	}
 	return "", &verdict.Failure{Node: m.Name, Want: []string{"a string in answer to " + show.Command(args)},
@@ -151,7 +175,7 @@ func (m *Member) AskText(ctx context.Context, args ...string) (string, error) {
 // ExpectOK sends a command whose reply must be OK.
 func (m *Member) ExpectOK(ctx context.Context, args ...string) error {
 	reply, err := m.AskWithin(ctx, SetupLimit, args...)
-	if command := verdict.MissingCommandIn(args, reply); command != "" {
+	if command := m.Wording.MissingCommandIn(args, reply); command != "" {
 		return &verdict.MissingCommand{Command: command, Node: m.Name, Reply: reply.String()}
 	}
 	if err == nil && (reply.Kind != wire.Simple || reply.Text != "OK") {
@@ -184,7 +208,7 @@ func (m *Member) Items(reply wire.Value, args ...string) ([]wire.Value, error) {
 	if reply.Kind == wire.Array || reply.Kind == wire.Set {
 		return reply.Items, nil
 	}
-	return nil, &verdict.Failure{Node: m.Name, Absent: verdict.MissingCommandIn(args, reply),
+	return nil, &verdict.Failure{Node: m.Name, Absent: m.Wording.MissingCommandIn(args, reply),
 		Want: []string{"an array in answer to " + show.Command(args)}, Got: reply.String()}
 }
 

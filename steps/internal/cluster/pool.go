@@ -33,6 +33,8 @@ type PoolOptions struct {
 	Allowed     Permission    // on a cluster that exists
 	Records     bool          // record requests while a cluster forms, in case it fails
 
+	Wording *verdict.Wording // how the server refuses commands that it does not have
+
 	// OnLeftover is called with the last scenario of a cluster that could not be cleaned up.
 	OnLeftover func(*catalogue.Scenario, error)
 }

@@ -42,6 +42,7 @@ type Shared struct {
 
 // Share returns the existing cluster for a scenario that leaves its configuration and the keys of others alone.
 func (p *Pool) Share(ctx context.Context, s catalogue.Shape, trusted bool) (*Cluster, error) {
+	ctx = verdict.WithWording(ctx, p.Wording)
 	started, err := p.find(ctx, s)
 	if err != nil {
 		return nil, err

@@ -36,7 +36,7 @@ func (c *Cluster) servesKeys(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			if reply.IsError() && !verdict.IsUnknownCommand(reply) {
+			if reply.IsError() && !m.lacks(reply, "GET") {
 				return fmt.Errorf("%s does not serve slot %d: %s", m.Name, slot, reply)
 			}
 		}
@@ -83,7 +83,7 @@ func (c *Cluster) restoreSingleNode(ctx context.Context) error {
 // isEmpty returns an error if the node holds keys. A node without DBSIZE counts as empty.
 func (m *Member) isEmpty(ctx context.Context) error {
 	reply, err := m.Ask(ctx, "DBSIZE")
-	if n, ok := reply.Int(); err == nil && (!ok || n != 0) && !verdict.IsUnknownCommand(reply) {
+	if n, ok := reply.Int(); err == nil && (!ok || n != 0) && !m.lacks(reply, "DBSIZE") {
 		err = fmt.Errorf("%s holds keys: %s", m.Name, reply)
 	}
 	return err
@@ -97,7 +97,7 @@ func (m *Member) deleteUsedKeys(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if name := show.CommandName(request); verdict.IsUnknownCommand(reply) && name != "SET" && name != "GET" &&
+		if name := show.CommandName(request); m.lacks(reply, "DEL") && name != "SET" && name != "GET" &&
 			name != "PING" {
 			return &verdict.MissingCommand{Command: "DEL", Node: m.Name, Reply: reply.String()}
 		}

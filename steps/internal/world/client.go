@@ -131,7 +131,10 @@ func (w *World) CheckReply(m *cluster.Member, value wire.Value, text string) err
 	}
 	// a request with a wrong number of arguments does not show that the command is missing
 	if f, failed := err.(*verdict.Failure); failed && !strings.Contains(want.Text, "wrong number of arguments") {
-		f.Absent = verdict.MissingCommandIn(w.Last.Request, value)
+		f.Absent = m.Wording.MissingCommandIn(w.Last.Request, value)
+		if verdict.MalformedRequest.MatchString(want.Text) { // a server's own words may be those for any bad request
+			f.Absent = verdict.MissingCommandIn(w.Last.Request, value)
+		}
 	}
 	return err
 }

@@ -87,7 +87,7 @@ func (w *World) View(m *cluster.Member) (*cluster.View, error) {
 // Ask sends a request of the harness, and turns a missing reply or command into a failure.
 func (w *World) Ask(m *cluster.Member, args ...string) (wire.Value, error) {
 	reply, err := m.Ask(w.Ctx, args...)
-	if command := verdict.MissingCommandIn(args, reply); err == nil && command != "" {
+	if command := m.Wording.MissingCommandIn(args, reply); err == nil && command != "" {
 		err = &verdict.MissingCommand{Command: command, Node: m.Name, Reply: reply.String()}
 	}
 	return reply, w.NoAnswer(m, err)
@@ -101,7 +101,7 @@ func (w *World) AskInt(m *cluster.Member, args ...string) (int, error) {
 	}
 	n, ok := reply.Int()
 	if !ok {
-		return 0, &verdict.Failure{Node: m.Name, Absent: verdict.MissingCommandIn(args, reply),
+		return 0, &verdict.Failure{Node: m.Name, Absent: m.Wording.MissingCommandIn(args, reply),
 			Want: []string{"an integer in answer to " + show.Command(args)}, Got: reply.String()}
 	}
 	return int(n), nil

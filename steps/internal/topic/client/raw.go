@@ -153,7 +153,7 @@ func (t *topic) noAnswerYet() error {
 	got := x.WhyNoReply()
 	if x.Got != nil {
 		got = x.Got.String()
-		if command := verdict.MissingCommandIn(x.Request, *x.Got); command != "" {
+		if command := x.On.Wording.MissingCommandIn(x.Request, *x.Got); command != "" {
 			return &verdict.Failure{Node: x.On.Name, Absent: command, Want: []string{"nothing"}, Got: got}
 		}
 	}

@@ -86,7 +86,7 @@ func (t *topic) slotCountsAddUp() error {
 			n, counts := v.Int()
 			if !counts {
 				return &verdict.Failure{
-					Node: m.Name, Absent: verdict.MissingCommandIn([]string{"CLUSTER", "COUNTKEYSINSLOT"}, v),
+					Node: m.Name, Absent: m.Wording.MissingCommandIn([]string{"CLUSTER", "COUNTKEYSINSLOT"}, v),
 					Want: []string{"an integer in answer to CLUSTER COUNTKEYSINSLOT"}, Got: v.String(),
 				}
 			}

@@ -55,7 +55,7 @@ func (t *topic) openLink(m *cluster.Member, requests ...[]string) (*follower, er
 // refused returns the failure for an error reply in the replication handshake.
 func (f *follower) refused(request []string, reply wire.Value) error {
 	return &verdict.Failure{Node: f.of.Name, Want: []string{"no error in answer to " + request[0]}, Got: reply.String(),
-		Absent: verdict.MissingCommandIn(request, reply)}
+		Absent: f.of.Wording.MissingCommandIn(request, reply)}
 }
 
 // read reads until enough has arrived.
