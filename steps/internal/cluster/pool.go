@@ -35,6 +35,7 @@ type PoolOptions struct {
 
 	// Missing has the abilities that the target lacks, with the reason.
 	Missing map[string]string
+	Wording *verdict.Wording // how the server refuses commands that it does not have
 
 	// OnLeftover is called with the last scenario of a cluster that could not be cleaned up.
 	OnLeftover func(*catalogue.Scenario, error)
