@@ -76,6 +76,7 @@ func runOnTarget(ctx context.Context, c *candidate, chosen catalogue.Catalogue, 
 		Target: c.target, NodeTimeout: c.nodeTimeout, FormLimit: o.timeToForm(c.nodeTimeout), AtOnce: atOnce.least,
 		Exists: c.exists, Allowed: o.permission(), Records: o.Record != nil, OnLeftover: l.leftBehind,
 		Missing: c.missing,
+		Wording: &c.wording,
 	}, runnable)
 	defer s.pool.Close()
 	s.run(ctx, c.report.Name, o.Features, runnable)
