@@ -11,7 +11,6 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
-	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // This file finds out which parts of Redis's design a server shares. A premise is absent only if the server clearly has
@@ -25,12 +24,12 @@ func (c *candidate) findPremises(
 	ctx context.Context, n *probedNode, options map[string]string, needed map[string]bool,
 ) error {
 	if c.exists {
-		c.noteMissing(cluster.ConfigEpochs, epochsMissingInRunning(ctx, n))
+		c.noteMissing(cluster.ConfigEpochs, c.epochsMissingInRunning(ctx, n))
 		return nil
 	}
 	c.noteMissing(cluster.KeyCounts, keyCountsMissing(ctx, n))
-	noEpochs := lackOfCommand(ctx, n, "config epochs", "CLUSTER", "SET-CONFIG-EPOCH", "1")
-	noElections := lackOfCommand(ctx, n, "elections", "CLUSTER", "FAILOVER") // a primary refuses it
+	noEpochs := c.lackOfCommand(ctx, n, "config epochs", "CLUSTER", "SET-CONFIG-EPOCH", "1")
+	noElections := c.lackOfCommand(ctx, n, "elections", "CLUSTER", "FAILOVER") // a primary refuses it
 	if reply := c.missingCommands[meetCommand]; reply != "" {
 		c.noteMissing(cluster.RedisBus, hasNo("cluster bus of Redis", meetCommand, reply))
 		noElections = hasNo("elections", meetCommand, reply)
@@ -57,9 +56,9 @@ func (c *candidate) noteMissing(ability, reason string) {
 }
 
 // lackOfCommand says that the server has no such thing if it does not know the command of a request, or returns "".
-func lackOfCommand(ctx context.Context, n *probedNode, what string, request ...string) string {
+func (c *candidate) lackOfCommand(ctx context.Context, n *probedNode, what string, request ...string) string {
 	reply, err := n.ask(ctx, request...)
-	if err != nil || verdict.MissingCommandIn(request, reply) == "" {
+	if err != nil || c.wording.MissingCommandIn(request, reply) == "" {
 		return ""
 	}
 	return hasNo(what, show.CommandName(request), reply.Brief())
@@ -71,7 +70,7 @@ func hasNo(what, command, reply string) string {
 
 // epochsMissingInRunning checks a cluster that must not be changed, and whose operator may have disabled commands. Only
 // if all its primaries show one epoch is the command tried, with an epoch that no server accepts.
-func epochsMissingInRunning(ctx context.Context, n *probedNode) string {
+func (c *candidate) epochsMissingInRunning(ctx context.Context, n *probedNode) string {
 	reply, err := n.ask(ctx, "CLUSTER", "NODES")
 	if err != nil {
 		return ""
@@ -82,7 +81,7 @@ func epochsMissingInRunning(ctx context.Context, n *probedNode) string {
 	if len(lines) < 2 || slices.ContainsFunc(lines, differs) {
 		return ""
 	}
-	return lackOfCommand(ctx, n, "config epochs", "CLUSTER", "SET-CONFIG-EPOCH", "-1")
+	return c.lackOfCommand(ctx, n, "config epochs", "CLUSTER", "SET-CONFIG-EPOCH", "-1")
 }
 
 // keyCountsMissing checks that DBSIZE counts a key that the node lists. Servers that keep their keys on disk may only
