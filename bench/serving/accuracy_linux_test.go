@@ -88,6 +88,7 @@ func pauseAgainAndAgain(ctx context.Context, t *testing.T, node target.Pauser, p
 // A server that takes 10 % longer for each request is called slower, and one that takes the same time is not. Like a
 // gate, the test measures until that is decided.
 func TestTenPercentAreFound(t *testing.T) {
+	needs.Time(t) // on a starved machine, the load generator is the limit, and the right verdict is "inconclusive"
 	const (
 		cost  = time.Millisecond
 		turns = 6

@@ -61,10 +61,13 @@ func (c *rawConn) do(args ...string) []byte {
 	return c.read()
 }
 
+// hangLimit ends the wait for a redis-server that does not answer. On a busy machine, one reply may take many seconds.
+const hangLimit = 5 * time.Minute
+
 // read reads a reply or push message.
 func (c *rawConn) read() []byte {
 	c.t.Helper()
-	c.conn.SetReadDeadline(time.Now().Add(10 * time.Second))
+	c.conn.SetReadDeadline(time.Now().Add(hangLimit))
 	b, err := readValue(c.r, nil)
 	if err != nil {
 		c.t.Fatalf("reading from redis-server: %v (after %q)", err, b)

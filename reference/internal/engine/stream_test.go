@@ -372,7 +372,7 @@ type streamReader struct{ conn *rawConn }
 func (s *streamReader) follow(t *testing.T) {
 	t.Helper()
 	fmt.Fprint(s.conn.conn, "SYNC\r\n")
-	s.conn.conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+	s.conn.conn.SetReadDeadline(time.Now().Add(hangLimit))
 	for {
 		line, err := s.conn.r.ReadString('\n')
 		if err != nil {
