@@ -5,7 +5,7 @@ Feature: Where keys are stored
 
   Rule: The owner of a slot stores its keys, and no other primary has them
 
-    @id:distribution/keys/1 @must @compat @cmd:set @cmd:dbsize
+    @id:distribution/keys/1 @must @cmd:set @cmd:dbsize
     Scenario: Each key that a cluster client writes is only on the owner of its slot
       Given a cluster of 3 primaries
       When a cluster client writes 2000 keys

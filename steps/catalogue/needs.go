@@ -21,7 +21,8 @@ var means = map[string]struct {
 	"bus": {
 		shape: func(s Shape) bool { return s.Strangers > 1 || s.Proxied || s.Neighbours },
 		words: regexp.MustCompile(`(?i)\bCLUSTER (MEET|FORGET|LINKS|BUMPEPOCH|DELSLOTS\w*|RESET|FLUSHSLOTS)\b` +
-			`|\bCLUSTER COUNT-FAILURE-REPORTS\b|\b(meets|forgets?|puppet|frames?|handshake|pong)\b`),
+			`|\bCLUSTER COUNT-FAILURE-REPORTS\b|\b(meets|forgets?|puppet|frames?|handshake)\b` +
+			`|\bpong\b([^,]|$)`), // not the field of CLUSTER NODES
 	},
 	"open slots": {
 		words: regexp.MustCompile(`\b(SETSLOT|MIGRATE|IMPORTING|MIGRATING)\b|\b(migrat|import|reshard|rebalanc)\w*` +

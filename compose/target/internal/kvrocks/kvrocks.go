@@ -38,31 +38,49 @@ func (Adapter) Operations(context.Context) ([]target.Operation, error) {
 func (Adapter) Apply(ctx context.Context, c target.Change) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, changeLimit)
 	defer cancel()
-	version := 2 * c.Version // a promotion needs one in between
+	version := 0 // of the topology that the nodes have
+	if c.Operation != target.Form {
+		if version, err = versionOf(ctx, c.Plan[0]); err != nil {
+			return err
+		}
+	}
 	switch c.Operation {
 	case target.Form:
 		err = identify(ctx, c.Plan...)
 	case target.Add:
 		err = identify(ctx, c.To)
 	case target.Move:
-		err = migrate(ctx, c)
+		return move(ctx, c, version)
 	case target.Promote:
-		err = handOver(ctx, c, version-1)
+		version++
+		err = handOver(ctx, c, version)
 	}
 	if err != nil {
 		return err
 	}
-	if c.Operation != target.Form { // it has to serve before the others send clients to it
-		if err := setTopology(ctx, c.To, c.Plan, version); err != nil {
-			return err
-		}
+	return tellAll(c, func(node target.Place) error { return setTopology(ctx, node, c.Plan, version+1) })
+}
+
+// tellAll calls tell for each node. The one that gets slots is first: it has to serve before others send clients to it.
+func tellAll(c target.Change, tell func(target.Place) error) error {
+	others := slices.DeleteFunc(slices.Clone(c.Plan), func(p target.Place) bool { return p.Name == c.To.Name })
+	if len(others) < len(c.Plan) {
+		others = slices.Insert(others, 0, c.To)
 	}
-	for _, node := range c.Plan {
-		if err := setTopology(ctx, node, c.Plan, version); err != nil {
+	for _, node := range others {
+		if err := tell(node); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func versionOf(ctx context.Context, node target.Place) (int, error) {
+	info, err := fields(ctx, node, "CLUSTER", "INFO")
+	if err != nil {
+		return 0, err
+	}
+	return strconv.Atoi(info["cluster_current_epoch"])
 }
 
 func identify(ctx context.Context, nodes ...target.Place) error {
@@ -74,7 +92,7 @@ func identify(ctx context.Context, nodes ...target.Place) error {
 	return nil
 }
 
-// setTopology tells a node the topology. It ignores a version that it has already.
+// setTopology tells a node the whole topology.
 func setTopology(ctx context.Context, node target.Place, plan target.Plan, version int) error {
 	ids := map[string]string{}
 	for _, p := range plan {
@@ -92,26 +110,36 @@ func setTopology(ctx context.Context, node target.Place, plan target.Plan, versi
 	return err
 }
 
-// migrate copies the keys of the slots, one slot at a time.
-func migrate(ctx context.Context, c target.Change) error {
+// move migrates one slot at a time, and announces each at once: until then, clients that reload the slot map after
+// MOVED get the old owner.
+func move(ctx context.Context, c target.Change, version int) error {
 	for slot := c.Slots.From; slot <= c.Slots.To; slot++ {
 		number := strconv.Itoa(slot)
-		// The source refuses until it has cleaned up after the last slot.
-		err := poll(ctx, func() error {
-			_, err := ask(ctx, c.From, "CLUSTERX", "MIGRATE", number, c.To.ID)
-			if err != nil && strings.Contains(err.Error(), "already a migrating") {
-				return fmt.Errorf("%w: %w", errNotYet, err)
-			}
-			return err
-		})
-		if err != nil {
+		if err := poll(ctx, func() error { return beginMigration(ctx, c, number) }); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() error { return hasMigrated(ctx, c.From, number) }); err != nil {
 			return err
 		}
+		version++
+		err := tellAll(c, func(node target.Place) error {
+			_, err := ask(ctx, node, "CLUSTERX", "SETSLOT", number, "NODE", c.To.ID, strconv.Itoa(version))
+			return err
+		})
+		if err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// beginMigration is refused until the source has cleaned up after the last slot.
+func beginMigration(ctx context.Context, c target.Change, slot string) error {
+	_, err := ask(ctx, c.From, "CLUSTERX", "MIGRATE", slot, c.To.ID)
+	if err != nil && strings.Contains(err.Error(), "already a migrating") {
+		return fmt.Errorf("the last migration is %w: %w", errNotYet, err)
+	}
+	return err
 }
 
 func hasMigrated(ctx context.Context, source target.Place, slot string) error {
