@@ -36,7 +36,7 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 	for i, batch := range batches {
 		switch i {
 		case 0: // no scenario with several nodes yet
-			c = examineAll(ctx, &o, plan{chosen: batch, ladder: p.ladder, profiles: p.profiles})[0]
+			c = examineAll(ctx, &o, plan{chosen: batch, all: p.all, ladder: p.ladder, profiles: p.profiles})[0]
 		case 1:
 			name := c.report.Name
 			c = examineAll(ctx, &o, p)[0]

@@ -101,6 +101,7 @@ func (o *Options) notify(e reports.Event) {
 // plan has the selected scenarios, the ladder with their order, and the profiles of servers.
 type plan struct {
 	chosen    catalogue.Catalogue
+	all       catalogue.Catalogue // selected or not
 	ladder    *catalogue.Ladder
 	profiles  catalogue.Profiles
 	libraries []*driver.Library
@@ -135,6 +136,7 @@ func (o *Options) plan() (p plan, err error) {
 			p.coreSize++
 		}
 	}
+	p.all = all
 	p.chosen, err = selection.Choose(all)
 	return p, err
 }

@@ -107,19 +107,30 @@ func endsProbing(ctx context.Context, err error) bool {
 	return err != nil && ctx.Err() != nil || errors.As(err, &lost)
 }
 
-// findMissingCommands returns the commands that a node does not have, with its replies. It tries those for forming
-// clusters and those of the scenarios. One accepted form of a command is enough.
-func (c *candidate) findMissingCommands(
-	ctx context.Context, n *probedNode, chosen catalogue.Catalogue,
-) (map[string]string, error) {
-	asked := formingCommands(n)
-	for _, s := range chosen {
+// probesFor returns the requests that show whether a server has the commands of the chosen scenarios. A command is
+// tried in the forms that the whole suite has, so that the result does not depend on which scenarios were chosen.
+func (c *candidate) probesFor(p plan) (probes [][]string) {
+	needed, seen := map[string]bool{}, map[string]bool{}
+	for _, s := range p.chosen {
+		for _, command := range c.commandsOf(s) {
+			needed[command] = !neverProbed.MatchString(command)
+		}
+	}
+	for _, s := range p.all {
 		for _, r := range requestsOf(s) {
-			if r.revealsSupport() && !neverProbed.MatchString(show.CommandName(r.words)) {
-				asked = append(asked, r.words)
+			form := strings.Join(r.words, " ")
+			if r.revealsSupport() && needed[show.CommandName(r.words)] && !seen[form] {
+				probes, seen[form] = append(probes, r.words), true
 			}
 		}
 	}
+	return probes
+}
+
+// findMissingCommands returns the commands that a node does not have, with its replies. It tries those for forming
+// clusters and those of the scenarios. One accepted form of a command is enough.
+func (c *candidate) findMissingCommands(ctx context.Context, n *probedNode, p plan) (map[string]string, error) {
+	asked := append(formingCommands(n), c.probesFor(p)...)
 	absent, there := map[string]string{}, map[string]bool{}
 	for _, args := range asked {
 		name := show.CommandName(args)
@@ -145,18 +156,7 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 	if len(c.missingCommands) == 0 {
 		return ""
 	}
-	needed := commandsToForm(s, c.static)
-	for _, r := range requestsOf(s) {
-		if !verdict.UnknownCommand.MatchString(r.expectedError) {
-			needed = append(needed, show.CommandName(r.words))
-		}
-	}
-	for _, tag := range s.Tags {
-		if name, is := strings.CutPrefix(tag, "@cmd:"); is {
-			needed = append(needed, taggedCommand(name))
-		}
-	}
-	for _, command := range needed {
+	for _, command := range c.commandsOf(s) {
 		reason := c.missingCommands[command]
 		needsOnlyReply := s.Shape.Nodes() == 1 && s.Shape.Demands == (catalogue.Demands{})
 		if reason != "" && !(needsOnlyReply && strings.HasSuffix(reason, meetsNobody)) {
@@ -164,6 +164,32 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 		}
 	}
 	return ""
+}
+
+// commandsOf returns the commands that a scenario needs: for its cluster, in its steps, and by its tags.
+func (c *candidate) commandsOf(s *catalogue.Scenario) []string {
+	needed := commandsToForm(s, c.static)
+	for _, r := range requestsOf(s) {
+		if !verdict.UnknownCommand.MatchString(r.expectedError) {
+			needed = append(needed, show.CommandName(r.words))
+		}
+	}
+	for _, tag := range s.Tags {
+		if name, is := strings.CutPrefix(tag, "@cmd:"); is && !isOfOneDialect(s, taggedCommand(name)) {
+			needed = append(needed, taggedCommand(name))
+		}
+	}
+	return needed
+}
+
+// isOfOneDialect reports whether a command is one of several ways to do what a scenario needs. Its steps take the one
+// that the server has, and the ability says whether it has any.
+func isOfOneDialect(s *catalogue.Scenario, command string) bool {
+	return slices.Contains(s.Needs, cluster.AtomicMoves) &&
+		slices.ContainsFunc(cluster.AtomicDialects, func(d cluster.AtomicDialect) bool {
+			return slices.ContainsFunc([][]string{d.List, d.Begin(nil, &cluster.Member{}), d.Cancel},
+				func(request []string) bool { return show.CommandName(request) == command })
+		})
 }
 
 // taggedCommand returns the command of a tag: "cluster-set-config-epoch" is CLUSTER SET-CONFIG-EPOCH.

@@ -97,12 +97,12 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 			return err
 		}
 		c.static = target.IsGiven(started)
-		if c.missingCommands, err = c.findMissingCommands(ctx, probed, p.chosen); err != nil {
+		if c.missingCommands, err = c.findMissingCommands(ctx, probed, p); err != nil {
 			return err
 		}
 		if c.missingCommands[meetCommand] == "" &&
 			slices.ContainsFunc(p.chosen,
-				func(s *catalogue.Scenario) bool { return slices.Contains(commandsToForm(s, c.static), meetCommand) }) {
+				func(s *catalogue.Scenario) bool { return slices.Contains(c.commandsOf(s), meetCommand) }) {
 			if err := c.tryMeeting(ctx, options); err != nil {
 				return err
 			}
