@@ -177,7 +177,8 @@ func (c *candidate) describe(
 	if err != nil {
 		return err
 	}
-	c.report.Server, c.report.Version, c.report.Digest, c.level = d.Server, d.Version, d.Digest, d.Level
+	c.report.Server, c.report.Version, c.report.Digest = serverOf(c.target, d), d.Version, d.Digest
+	c.level = known.LevelOf(d)
 	if c.profile, err = known.Named(forced); err != nil {
 		return err
 	}

@@ -18,6 +18,14 @@ func nameOf(t target.Target, d reports.Target) string {
 	return strings.TrimSpace(programOf(strings.TrimPrefix(t.Spec(), "exec:")) + " " + d.Version)
 }
 
+// serverOf returns the name of a target's server. One that reports its version without a name has that of its program.
+func serverOf(t target.Target, d target.Description) string {
+	if d.Server == "" && d.Version != "" && t.Kind() == "exec" {
+		return programOf(strings.TrimPrefix(t.Spec(), "exec:"))
+	}
+	return d.Server
+}
+
 // runners matches interpreters and wrappers, whose argument is the real program.
 var runners = regexp.MustCompile(
 	`^(env|nohup|nice|sh|bash|java|node|deno|bun|php|ruby|perl|lua|python[0-9.]*|pypy[0-9.]*)$`)

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"path"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -24,15 +27,34 @@ func DescribeNode(ctx context.Context, addr string) (Description, error) {
 }
 
 // described reads INFO server. Valkey and others report a redis_version for compatibility, and their own version in
-// another field. KeyDB can only be told by the name of its executable.
+// another field, which is named after them or just "version". In that case Server may be empty. KeyDB can only be told
+// by the name of its executable.
 func described(info map[string]string) Description {
 	server := info["server_name"]
 	if server == "" && strings.HasPrefix(path.Base(info["executable"]), "keydb") {
 		server = "keydb"
 	}
-	server = cmp.Or(server, "redis")
-	version := cmp.Or(info[server+"_version"], info["redis_version"])
+	if server = cmp.Or(server, productIn(info)); server == "" && info["version"] == "" {
+		server = "redis"
+	}
+	version := cmp.Or(info[strings.ToLower(server)+"_version"], info["version"], info["redis_version"])
 	return Description{Server: server, Version: version, Level: info["redis_version"]}
+}
+
+// notAProduct matches what else has a version in INFO server: Redis, tools, libraries and formats. The reference
+// gives its own version also when it plays a release of Redis.
+var notAProduct = regexp.MustCompile(
+	`^(redis|clusterspec|gcc|clang|compiler|go|golang|rustc?|java|jvm|python|node|dotnet|runtime|os|kernel|` +
+		`g?libc|(open)?ssl|tls|lua|rocksdb|jemalloc|git|build|api|proto(col)?|resp|rdb|config)(_|$)`)
+
+// productIn returns the name in a field such as kvrocks_version, or "".
+func productIn(info map[string]string) string {
+	for _, field := range slices.Sorted(maps.Keys(info)) {
+		if name, is := strings.CutSuffix(field, "_version"); is && !notAProduct.MatchString(name) {
+			return name
+		}
+	}
+	return ""
 }
 
 // DescribeByStarting starts a node of the target to ask it.

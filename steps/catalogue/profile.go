@@ -85,8 +85,8 @@ func (all Profiles) Named(name string) (*Profile, error) {
 }
 
 // Nearest returns the profile for a server: the latest one of its product that is not later than the server, or else
-// the earliest. An unknown product gets the profile of the Redis version that it is compatible with. The result is nil
-// without profiles or if the server does not describe itself.
+// the earliest. An unknown product gets the profile of the Redis version that LevelOf gives. The result is nil without
+// profiles or if the server does not describe itself.
 func (all Profiles) Nearest(d target.Description) *Profile {
 	servers, versions := strings.Split(d.Server, "+"), strings.Split(d.Version, "+")
 	p := all.nearest(d)
@@ -122,11 +122,29 @@ func (p *Profile) admit(other *Profile, server string) {
 	}
 }
 
+// leastLevel is the oldest Redis like which an unknown product is tested.
+const leastLevel = "7.0"
+
+// LevelOf returns the Redis version like which a server is tested, or "". Other products often report an old one to
+// please clients, whatever commands they have. So that does not excuse them: probing shows what they lack.
+func (all Profiles) LevelOf(d target.Description) string {
+	isMix := strings.Contains(d.Server, "+")
+	if d.Level == "" || len(all) == 0 || isMix || all.knows(d.Server) || CompareVersions(d.Level, leastLevel) >= 0 {
+		return d.Level
+	}
+	return leastLevel
+}
+
+// knows reports whether a product has profiles.
+func (all Profiles) knows(server string) bool {
+	return slices.ContainsFunc(all, func(p *Profile) bool { return p.Server == server })
+}
+
 func (all Profiles) nearest(d target.Description) *Profile {
 	server, version := d.Server, d.Version
-	isKnown := slices.ContainsFunc(all, func(p *Profile) bool { return p.Server == server })
+	isKnown := all.knows(server)
 	if !isKnown {
-		server, version = "redis", d.Level
+		server, version = "redis", all.LevelOf(d)
 	}
 	var found *Profile
 	for _, p := range all {
