@@ -31,6 +31,8 @@ type partialServer struct {
 	isDown bool
 	// refusal is its error for other commands; "": that of Redis.
 	refusal string
+	// readsAnyway makes it answer GET without slots, but not SET.
+	readsAnyway bool
 }
 
 func (y *partialServer) Spec() string { return "exec:partial" }
@@ -44,7 +46,7 @@ func (y *partialServer) Start(_ context.Context, t target.Topology) (target.Clus
 			return nil, err
 		}
 		n := &partialNode{name: target.Name(i), listener: listener, has: y.has, id: y.id, isDown: y.isDown,
-			refusal: y.refusal, keys: map[string]string{}}
+			refusal: y.refusal, refusesWrites: y.readsAnyway, keys: map[string]string{}}
 		c.nodes = append(c.nodes, n)
 		go n.serve()
 	}
@@ -71,6 +73,8 @@ type partialNode struct {
 	refusal  string
 	mutex    sync.Mutex
 	keys     map[string]string
+
+	refusesWrites bool // until it gets slots
 }
 
 func (n *partialNode) Name() string { return n.name }
@@ -113,12 +117,15 @@ func (n *partialNode) answer(args []string) string {
 			return "+PONG\r\n"
 		case name == "PING", name == "ECHO" && len(args) == 2:
 			return bulkReply(args[1])
+		case name == "SET" && n.refusesWrites:
+			return "-ERR this slot is not mine\r\n"
 		case name == "SET" && len(args) > 2:
 			n.keys[args[1]] = args[2]
 			return ok
 		case name == "GET" && n.isDown:
 			return "-CLUSTERDOWN Hash slot not served\r\n"
 		case name == "CLUSTER ADDSLOTS":
+			n.refusesWrites = false
 			return ok
 		case name == "GET" && len(args) == 2:
 			if value, found := n.keys[args[1]]; found {
@@ -174,6 +181,21 @@ func TestEachCommandMakesMorePass(t *testing.T) {
 	}
 	if before < 25 {
 		t.Errorf("%d scenarios pass on a server that knows %s", before, all)
+	}
+}
+
+// TestNodeThatOnlyReadsGetsSlots has a server that answers GET without slots.
+func TestNodeThatOnlyReadsGetsSlots(t *testing.T) {
+	server := &partialServer{has: []string{"PING", "SET", "GET", "CLUSTER ADDSLOTS"}, readsAnyway: true}
+	const feature = "Feature: Slots\nScenario: A write\nGiven a node that serves every slot\n" +
+		`Then "SET a 1" sent to node A gives simple "OK"`
+	report, err := Run(t.Context(), Options{Targets: []target.Target{server}, Once: true,
+		Features: catalogue.OwnFeature("own.feature", feature, features.FS)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if x := report.Results[0]; x.Verdict != reports.Pass {
+		t.Errorf("%s: %s", x.Verdict, x.Reason)
 	}
 }
 

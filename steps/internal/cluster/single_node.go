@@ -17,14 +17,42 @@ import (
 
 // formSingleNode assigns all slots to the node, unless it serves them already.
 func (c *Cluster) formSingleNode(ctx context.Context) error {
-	if c.servesKeys(ctx) == nil {
+	m, reads := c.Members[0], c.servesKeys(ctx) == nil
+	// Some servers read without slots, but do not write. Those that cannot be given slots are spared the write.
+	if reads && (!m.Wording.IsPresent("CLUSTER ADDSLOTS") || m.writeRefusal(ctx) == "") {
 		return c.settle(ctx)
 	}
-	m := c.Members[0]
-	if err := m.ExpectOK(ctx, append([]string{"CLUSTER", "ADDSLOTS"}, SlotArgs(0, wire.Slots-1)...)...); err != nil {
+	err := m.ExpectOK(ctx, append([]string{"CLUSTER", "ADDSLOTS"}, SlotArgs(0, wire.Slots-1)...)...)
+	if err == nil && reads {
+		err = c.await(ctx, func(ctx context.Context) error {
+			if refusal := m.writeRefusal(ctx); strings.HasPrefix(refusal, "CLUSTERDOWN") {
+				return fmt.Errorf("%s refuses writes: %s", m.Name, refusal)
+			}
+			return nil
+		})
+	} else if reads {
+		err = nil // it refuses writes for another reason, which scenarios will show
+	}
+	if err != nil {
 		return err
 	}
 	return c.settle(ctx)
+}
+
+// writeRefusal returns the error with which an empty node refuses SET, or "". It removes what it has written.
+func (m *Member) writeRefusal(ctx context.Context) string {
+	key := "{" + sample.KeyOfSlot(0) + "}clusterspec"
+	reply, err := m.Ask(ctx, "SET", key, "1")
+	if err != nil || m.lacks(reply, "SET") {
+		return ""
+	}
+	if reply.IsError() {
+		return reply.Text
+	}
+	if deleted, err := m.Ask(ctx, "DEL", key); err == nil && deleted.IsError() {
+		_, _ = m.Ask(ctx, "FLUSHALL") // without either command, the key stays
+	}
+	return ""
 }
 
 // servesKeys checks that each primary serves keys of its first and its last slot.

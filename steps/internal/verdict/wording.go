@@ -63,6 +63,9 @@ func (w *Wording) Has(command string) {
 	w.present[command] = true
 }
 
+// IsPresent reports whether the server is known to have a command.
+func (w *Wording) IsPresent(command string) bool { return w != nil && w.present[command] }
+
 // MissingCommandIn returns the command of a well-formed request if the reply says that the server does not have it,
 // otherwise "".
 func (w *Wording) MissingCommandIn(args []string, reply wire.Value) string {
@@ -70,7 +73,7 @@ func (w *Wording) MissingCommandIn(args []string, reply wire.Value) string {
 		return command
 	}
 	command := show.CommandName(args)
-	if w.present[command] || !slices.ContainsFunc(w.refusals, func(r refusal) bool { return r.fits(args, reply) }) {
+	if w.IsPresent(command) || !slices.ContainsFunc(w.refusals, func(r refusal) bool { return r.fits(args, reply) }) {
 		return ""
 	}
 	return command
