@@ -17,8 +17,8 @@ type Options struct {
 	Seed uint64
 	// First and Last are the numbers of the histories, from 1. Last may be 0: there is no last one.
 	First, Last int
-	// For is the time after which no further history starts; 0: unlimited. ShrinkFor limits the shrinking of each
-	// finding.
+	// For is the time after which no further history starts, counted from when the target has been examined; 0:
+	// unlimited. ShrinkFor limits the shrinking of each finding.
 	For, ShrinkFor time.Duration
 	Events         []string // kinds; none: all
 	Control        bool
@@ -51,6 +51,7 @@ type search struct {
 	can     abilities
 	allowed []*kind
 	places  chan struct{} // one for each scenario that runs
+	began   time.Time     // when the target had been examined
 	// examining is held while a failure is confirmed and shrunk. No new history starts meanwhile.
 	examining sync.Mutex
 
@@ -73,6 +74,7 @@ func Search(ctx context.Context, p Player, o Options) (*Summary, error) {
 			return nil, errors.New(p.Lacks(canControl))
 		}
 		s.summary.noteAbilities(s)
+		s.began = time.Now()
 		atOnce(make([]int, o.Parallel), func(int) bool { s.work(ctx); return true })
 	}
 	s.summary.Finished, s.summary.Interrupted = time.Now(), ctx.Err() != nil
@@ -104,7 +106,7 @@ func (s *search) take() (number int, more bool) {
 	defer s.examining.Unlock()
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	over := s.Last > 0 && s.next > s.Last || s.For > 0 && time.Since(s.summary.Started) >= s.For ||
+	over := s.Last > 0 && s.next > s.Last || s.For > 0 && time.Since(s.began) >= s.For ||
 		s.StopAtFirst && s.summary.count(Confirmed) > 0 || len(s.summary.Runs) >= hopeless && s.summary.played() == 0
 	s.next++
 	return s.next - 1, !over

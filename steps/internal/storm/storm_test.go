@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
@@ -204,4 +205,26 @@ func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	if len(drawn) != len(kinds) {
 		t.Errorf("of %d kinds of events, only these were drawn: %v", len(kinds), drawn)
 	}
+}
+
+// slowPlayer takes a minute for each scenario.
+type slowPlayer struct{ fakePlayer }
+
+func (p *slowPlayer) Play(ctx context.Context, feature string, recorded bool) (*record.Played, error) {
+	time.Sleep(time.Minute)
+	return p.fakePlayer.Play(ctx, feature, recorded)
+}
+
+// TestTimeCountsAfterExamining runs in virtual time.
+func TestTimeCountsAfterExamining(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, err := Search(t.Context(), &slowPlayer{}, Options{Seed: 1, For: 90 * time.Second, Parallel: 1,
+			Ended: func(*Summary, *Run) {}, Changed: func(*Summary, *Finding) {}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(s.Runs) != 2 {
+			t.Errorf("%d histories ran, want 2", len(s.Runs))
+		}
+	})
 }
