@@ -26,11 +26,12 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 		declare(x, &command.Entry, reports.Unsupported, today)
 		return
 	}
-	if feature := f.featureOf(c, t); feature != nil && f.lacks(x, c, t, feature) {
+	at := slices.IndexFunc(f.Deviations, func(d Deviation) bool { return d.ID == c.ID })
+	isPinned := at >= 0 && f.Deviations[at].Pin != Pin{} && len(x.Steps) > 0 // says more than an entry for a feature
+	if feature := f.featureOf(x, c, t); feature != nil && !isPinned {
 		declare(x, &feature.Entry, reports.Unsupported, today)
 		return
 	}
-	at := slices.IndexFunc(f.Deviations, func(d Deviation) bool { return d.ID == c.ID })
 	if at < 0 {
 		return
 	}
@@ -42,6 +43,9 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 	case x.Verdict == reports.Fail && d.Says != "" && !strings.Contains(x.Reason, d.Says):
 		x.Declared = d.declared()
 		x.Declared.Stale = fmt.Sprintf("it fails in another way: its message does not contain %q", d.Says)
+	case x.Verdict == reports.Fail && d.Pin.difference(pinOf(x)) != "":
+		x.Declared = d.declared()
+		x.Declared.Stale = "it fails in another way: " + d.Pin.difference(pinOf(x))
 	case x.Verdict == reports.Fail:
 		declare(x, &d.Entry, reports.Deviation, today)
 	case x.Verdict == reports.Flaky:
@@ -71,16 +75,16 @@ func (f *File) commandOf(x *reports.Result) *Feature {
 	return &f.Unsupported[at]
 }
 
-// featureOf returns the entry for a feature that the case needs. Abilities that the target was found to lack come
-// first.
-func (f *File) featureOf(c reports.Case, t reports.Target) *Feature {
+// featureOf returns the entry for a feature that the case needs, and that its result shows to be missing. Abilities
+// come first.
+func (f *File) featureOf(x *reports.Result, c reports.Case, t reports.Target) *Feature {
 	var found *Feature
 	for i := range f.Unsupported {
 		u := &f.Unsupported[i]
-		if !slices.Contains(c.Tags, u.tag()) {
+		if !slices.Contains(c.Tags, u.tag()) || !lacks(x, t, u) {
 			continue
 		}
-		if found == nil || u.Kind == "ability" && t.Lacks[u.Name] != "" {
+		if found == nil || u.Kind == "ability" {
 			found = u
 		}
 	}
@@ -88,13 +92,25 @@ func (f *File) featureOf(c reports.Case, t reports.Target) *Feature {
 }
 
 // lacks reports whether a result shows that the feature is missing. For an ability the probe decides, otherwise the
-// failure.
-func (f *File) lacks(x *reports.Result, c reports.Case, t reports.Target, u *Feature) bool {
+// failure. A command does not excuse a failure before it was sent, nor a wrong result of it.
+func lacks(x *reports.Result, t reports.Target, u *Feature) bool {
 	if u.Kind == "ability" {
 		notBegun := len(x.Steps) == 0
 		return t.Lacks[u.Name] != "" && notBegun && (x.Verdict == reports.Unsupported || x.Verdict == reports.Fail)
 	}
-	return x.Verdict == reports.Fail
+	return x.Verdict == reports.Fail && (u.Kind == "area" || len(x.Steps) == 0 || isRefused(x.Failure, u.Name))
+}
+
+// isRefused reports whether the server has answered a command, as tags write it, with an error in a failed scenario.
+func isRefused(f *reports.Failure, command string) bool {
+	if f == nil {
+		return false
+	}
+	refuses := func(e reports.Exchange) bool {
+		request := reports.Lack{Name: strings.Trim(e.Request, `"`)}.Word()
+		return strings.HasPrefix(request+"-", command+"-") && strings.HasPrefix(e.Reply, "error")
+	}
+	return refuses(reports.Exchange{Request: f.Request, Reply: f.Got}) || slices.ContainsFunc(f.Exchanges, refuses)
 }
 
 // Apply calls Judge for all results of a report, and notes stale entries. all contains every case of the suite, so

@@ -233,16 +233,18 @@ func TestUpdateKeepsWhatPeopleWrote(t *testing.T) {
     # a note of its own
 `, "", 1)
 	want = strings.Replace(want, "    reason: \"no port\"\n",
-		"    reason: \"no port\"\n  - id: a/x/4\n    reason: \"TODO: why\"\n    # expected a port, got none\n", 1)
+		"    reason: \"no port\"\n  - id: a/x/4\n    reason: \"TODO: why\"\n    # expected a port, got none\n"+
+			"    got: 'expected a port, got none'\n", 1)
 	if got := updated(t, sample, r); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestUpdateOfOtherForms(t *testing.T) {
-	failing := func() *reports.Report { return run(map[string]reports.Verdict{"a/x/4": fail}) }
+	failed := func() *reports.Report { return run(map[string]reports.Verdict{"a/x/4": fail}) }
 	entry := func(in string) string {
-		return in + "- id: a/x/4\n" + in + "  reason: \"TODO: why\"\n" + in + "  # expected a port, got none\n"
+		return in + "- id: a/x/4\n" + in + "  reason: \"TODO: why\"\n" + in + "  # expected a port, got none\n" +
+			in + "  got: 'expected a port, got none'\n"
 	}
 	for text, want := range map[string]string{
 		"":                         "deviations:\n" + entry("  "),
@@ -255,12 +257,12 @@ func TestUpdateOfOtherForms(t *testing.T) {
 		"deviations:\r\n- id: a/x/1\r\n  reason: r\r\n": "deviations:\r\n- id: a/x/1\r\n  reason: r\r\n" +
 			strings.ReplaceAll(entry(""), "\n", "\r\n"),
 	} {
-		if got := updated(t, text, failing()); got != want {
+		if got := updated(t, text, failed()); got != want {
 			t.Errorf("%q: got\n%q\nwant\n%q", text, got, want)
 		}
 	}
 	for _, text := range []string{"deviations: [{id: a/x/1, reason: r}]", "deviations: []", "{target: my-server*}"} {
-		f, r := parsed(t, text), failing()
+		f, r := parsed(t, text), failed()
 		f.Apply(r, suite(), today)
 		if u, err := f.Update(r); err == nil || !strings.Contains(err.Error(), "to update it") {
 			t.Errorf("%q: %v, %v", text, u, err)

@@ -3,6 +3,7 @@
 //
 //	file.go     the format of the file, with errors that name the line
 //	apply.go    applies the file to the results of a run
+//	pin.go      describes how a scenario fails, without what differs from run to run
 //	update.go   adds new failures to the file, and leaves everything else in it unchanged
 package declaration
 
@@ -61,6 +62,8 @@ type Deviation struct {
 	ID string
 	// Says restricts the entry to failures whose message contains this text; "" means any.
 	Says string
+	// Pin restricts the entry to one way of failing.
+	Pin Pin
 }
 
 // Feature is something that the target lacks: an area of the catalogue, an ability (@needs:) or a command (@cmd:).
@@ -79,7 +82,7 @@ func (f *Feature) String() string { return f.Kind + " " + f.Name }
 // The valid keys.
 var (
 	topKeys       = []string{"target", "deviations", "unsupported"}
-	deviationKeys = []string{"id", "reason", "link", "expires", "says"}
+	deviationKeys = append([]string{"id", "reason", "link", "expires", "says"}, pinKeys...)
 	featureKinds  = []string{"area", "ability", "command"}
 	featureKeys   = append([]string{"reason", "link", "expires"}, featureKinds...)
 )
@@ -240,6 +243,11 @@ func (r *reader) deviation(n *yaml.Node) Deviation {
 	for key, into := range map[string]*string{"id": &d.ID, "says": &d.Says} {
 		if value := fields[key]; value != nil {
 			*into = r.text(value, key)
+		}
+	}
+	for i, into := range d.Pin.fields() {
+		if value := fields[pinKeys[i]]; value != nil {
+			*into = r.text(value, pinKeys[i])
 		}
 	}
 	if d.ID == "" && fields != nil {

@@ -35,7 +35,7 @@ var settingKeys = []string{
 	"ndjson", "defects", "suite", "verbose", "client", "patience",
 }
 
-// listed is how many keys an error lists.
+// listed is how many top-level keys an error lists.
 const listed = 6
 
 // SettingKeys lists the flags of `clusterspec run` that a file may contain.
@@ -65,9 +65,9 @@ func (r *reader) setting(key string, n *yaml.Node) Setting {
 
 // suggestKeys lists the valid keys, and suggests one for a misspelt key.
 func suggestKeys(misspelt string, known []string) string {
-	text := "keys are " + strings.Join(known[:min(len(known), listed)], ", ")
-	if len(known) > listed {
-		text += " and the flags of `clusterspec run`"
+	text := "keys are " + strings.Join(known, ", ")
+	if len(known) > len(settingKeys) {
+		text = "keys are " + strings.Join(known[:listed], ", ") + " and the flags of `clusterspec run`"
 	}
 	if word := near.Word(misspelt, known); word != "" {
 		text += "; did you mean " + word + "?"

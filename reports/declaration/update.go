@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode"
 
 	"go.yaml.in/yaml/v3"
 
@@ -22,24 +23,27 @@ const Todo = "TODO: why"
 type Update struct {
 	// Added and Removed name entries as the file does: ids, "ability kill".
 	Added, Removed []string
+	// Changed are the ids of entries that now pin another way of failing.
+	Changed []string
 	// Text is the whole new file.
 	Text []byte
 }
 
 // Empty reports whether nothing changes.
-func (u *Update) Empty() bool { return len(u.Added)+len(u.Removed) == 0 }
+func (u *Update) Empty() bool { return len(u.Added)+len(u.Removed)+len(u.Changed) == 0 }
 
 // Begin sets the first lines, which are comments, of a file that does not exist yet.
 func (f *File) Begin(head string) { f.head = head }
 
-// Update adapts the file to the report that it was applied to. It appends new failures with the reason Todo, and
-// removes entries whose scenarios pass or are unknown, and features that exist after all. Everything else stays as it
-// is, including comments, order and blank lines. So do expired entries that still fail: people decide whether to renew
-// them.
+// Update adapts the file to the report that it was applied to. It appends new failures with the reason Todo,
+// renews the pins of those that have changed, and removes entries whose scenarios pass or are unknown, and features
+// that exist after all. Everything else stays as it is, including comments, order and blank lines. So do expired
+// entries that still fail: people decide whether to renew them.
 func (f *File) Update(r *reports.Report) (*Update, error) {
 	u := &Update{}
 	t := text{lines: strings.SplitAfter(f.head+string(f.text), "\n"), end: lineEnd(f.text)}
 	f.remove(&t, u, r)
+	f.renewPins(&t, u, r)
 	if err := f.add(&t, u, r); err != nil {
 		return nil, fmt.Errorf("updating the declaration: %s: %w", f.Name, err)
 	}
@@ -171,6 +175,36 @@ func (f *File) remove(t *text, u *Update, r *reports.Report) {
 	}
 }
 
+// renewPins rewrites the keys of pins that no longer fit. Keys that somebody has removed do not come back.
+func (f *File) renewPins(t *text, u *Update, r *reports.Report) {
+	_, list := f.value("deviations")
+	for i, d := range f.Deviations {
+		now, entry := f.pinOf(d.ID, r), list.Content[i]
+		if now == (Pin{}) || d.Pin.difference(now) == "" || entry.Style&yaml.FlowStyle != 0 {
+			continue
+		}
+		for k := 0; k+1 < len(entry.Content); k += 2 {
+			key := entry.Content[k]
+			field := slices.Index(pinKeys, key.Value)
+			if field < 0 || *d.Pin.fields()[field] == *now.fields()[field] {
+				continue
+			}
+			last := key.Line
+			for last < len(t.lines) && indent(t.line(last+1)) >= key.Column {
+				last++
+			}
+			t.take(key.Line, last)
+			before := t.line(key.Line)[:key.Column-1] // may have the entry's dash
+			if value := *now.fields()[field]; value != "" {
+				t.put(key.Line, before+key.Value+": "+singleQuoted(value)+"\n")
+			} else if strings.TrimSpace(before) != "" {
+				t.put(key.Line, strings.TrimRight(before, " ")+"\n")
+			}
+		}
+		u.Changed = append(u.Changed, d.ID)
+	}
+}
+
 // passes reports whether a scenario passed on at least one target of the declaration, and failed on none.
 func (f *File) passes(id string, r *reports.Report) bool {
 	passed := false
@@ -194,7 +228,7 @@ func targetOf(r *reports.Report, x reports.Result) reports.Target {
 // add adds failures that are not declared. A missing command, or a missing ability that counts as a failure, becomes a
 // feature; everything else a deviation.
 func (f *File) add(t *text, u *Update, r *reports.Report) error {
-	var deviations, features []string
+	var deviations, features []newEntry
 	for _, x := range r.Results {
 		target := targetOf(r, x)
 		if x.Verdict != reports.Fail && x.Verdict != reports.Unsupported || x.Declared != nil || !f.Concerns(target) {
@@ -203,18 +237,18 @@ func (f *File) add(t *text, u *Update, r *reports.Report) error {
 		if command := (reports.Lack{Name: x.WaitsFor()}).Word(); command != "" {
 			if name := "command " + command; !slices.Contains(u.Added, name) {
 				u.Added = append(u.Added, name)
-				features = append(features, "command: "+command, x.Reason)
+				features = append(features, newEntry{name: "command: " + command, seen: x.Reason})
 			}
 		} else if x.Verdict == reports.Unsupported && !(f.head != "" && lacksAbility(x)) {
 			continue
 		} else if lacking := missingAbility(r, x, target); lacking != "" {
 			if name := "ability " + lacking; !slices.Contains(u.Added, name) {
 				u.Added = append(u.Added, name)
-				features = append(features, "ability: "+lacking, target.Lacks[lacking])
+				features = append(features, newEntry{name: "ability: " + lacking, seen: target.Lacks[lacking]})
 			}
 		} else if !slices.Contains(u.Added, x.Case) {
 			u.Added = append(u.Added, x.Case)
-			deviations = append(deviations, "id: "+x.Case, x.Reason)
+			deviations = append(deviations, newEntry{name: "id: " + x.Case, seen: x.Reason, pin: f.pinOf(x.Case, r)})
 		}
 	}
 	return errors.Join(f.addTo(t, "deviations", deviations), f.addTo(t, "unsupported", features))
@@ -244,16 +278,25 @@ func missingAbility(r *reports.Report, x reports.Result, t reports.Target) strin
 	return ""
 }
 
-// addTo appends entries to a list, and creates the list if necessary. Entries come in pairs: the name and what was
-// observed.
-func (f *File) addTo(t *text, key string, entries []string) error {
+// newEntry is an entry that a run adds.
+type newEntry struct {
+	name string // its first line
+	seen string // the message, for a comment
+	pin  Pin
+}
+
+// addTo appends entries to a list, and creates the list if necessary.
+func (f *File) addTo(t *text, key string, entries []newEntry) error {
 	if len(entries) == 0 {
 		return nil
 	}
 	block := func(in string) string {
 		var b strings.Builder
-		for i := 0; i < len(entries); i += 2 {
-			fmt.Fprintf(&b, "%s- %s\n%s  reason: %q\n%s  # %s\n", in, entries[i], in, Todo, in, commentText(entries[i+1]))
+		for _, e := range entries {
+			fmt.Fprintf(&b, "%s- %s\n%s  reason: %q\n%s  # %s\n", in, e.name, in, Todo, in, oneLine(e.seen))
+			for _, line := range e.pin.lines() {
+				fmt.Fprintf(&b, "%s  %s\n", in, line)
+			}
 		}
 		return b.String()
 	}
@@ -285,11 +328,11 @@ func (f *File) addTo(t *text, key string, entries []string) error {
 	return nil
 }
 
-// commentText makes a text fit into a comment.
-func commentText(text string) string {
+// oneLine makes a text fit into a line of YAML.
+func oneLine(text string) string {
 	const long = 200
 	line := []rune(strings.Join(strings.FieldsFunc(text, func(r rune) bool {
-		return r <= ' ' || r == 0x7f || r == 0x85 || r == 0x2028 || r == 0x2029 || r == 0xfeff
+		return r <= ' ' || !unicode.IsGraphic(r)
 	}), " "))
 	if len(line) > long {
 		line = append(line[:long], '…')
@@ -304,7 +347,7 @@ func (f *File) verify(u *Update) error {
 		return err
 	}
 	kept := func(all map[string]any) map[string]any {
-		for _, name := range append(slices.Clone(u.Added), u.Removed...) {
+		for _, name := range slices.Concat(u.Added, u.Removed, u.Changed) {
 			delete(all, name)
 		}
 		return all

@@ -22,6 +22,8 @@ type known struct {
 	update                                    bool
 	head                                      string // the beginning of a new declaration
 	isIncomplete                              bool   // the run was interrupted
+	// passesOthers reports whether the target of a new declaration passes a scenario that was not selected.
+	passesOthers func() bool
 
 	declaration *declaration.File
 	baseline    *reports.Report
@@ -150,6 +152,9 @@ func (k *known) updateDeclaration(report *reports.Report) (string, error) {
 	if why := whyUntested(report); k.head != "" && why != "" {
 		return fmt.Sprintf("%s: not written, because the server could not be tested: %s", k.declarationFile, why), nil
 	}
+	if k.head != "" && len(report.Having(isPass)) == 0 && !k.passesOthers() {
+		return k.declarationFile + ": not written, because no scenario has passed: a gate would accept anything", nil
+	}
 	update, err := k.declaration.Update(report)
 	if err != nil || update.Empty() && k.head == "" {
 		return "", err
@@ -166,12 +171,18 @@ func (k *known) updateDeclaration(report *reports.Report) (string, error) {
 	if len(update.Removed) > 0 {
 		did = append(did, fmt.Sprintf("%d removed (%s)", len(update.Removed), strings.Join(update.Removed, ", ")))
 	}
+	if len(update.Changed) > 0 {
+		did = append(did, fmt.Sprintf("%d changed to another way of failing (%s), please check the reasons",
+			len(update.Changed), strings.Join(update.Changed, ", ")))
+	}
 	if open := len(report.Having(isUndeclarable)); k.head != "" && open > 0 {
 		did = append(did, fmt.Sprintf("%d without a verdict cannot be declared, and keep `clusterspec run` from "+
 			"succeeding if they recur", open))
 	}
 	return k.declarationFile + ": " + strings.Join(did, "; "), nil
 }
+
+func isPass(x *reports.Result) bool { return x.Verdict == reports.Pass }
 
 // isUndeclarable reports whether a result fails a run whatever the declaration says.
 func isUndeclarable(x *reports.Result) bool {

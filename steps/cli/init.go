@@ -3,9 +3,9 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,8 +27,9 @@ func Init(version string) *cobra.Command {
 		Use:   "init --target TARGET | --client LIBRARY",
 		Short: "Test a server or a client library once, and record its failures in a new declaration",
 		Long: "Test a server once and record its failures in a new declaration, each with the reason \"TODO: why\". " +
-			"Runs the scenarios of level must, except slow ones; --whole runs all.\n\n" +
-			"Afterwards `clusterspec run` fails on new failures, and on entries that now pass.",
+			"Runs the scenarios of level must, except slow ones; --whole runs all. " +
+			"Nothing is written for a target that passes no scenario.\n\n" +
+			"Afterwards `clusterspec run` fails on new failures, and on entries that now pass or fail in another way.",
 		Example: "  clusterspec init --suite core --target 'exec:./my-server --port {port} --dir {dir}'",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return f.init(cmd) },
@@ -44,8 +45,8 @@ func Init(version string) *cobra.Command {
 	addSuite(flags, &f.part)
 	flags.BoolVar(&f.whole, "whole", false, "run all levels, including slow scenarios")
 	flags.StringVar(&f.out, "out", "reports/out", "folder for the report")
-	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", int(steps.DefaultNodeTimeout/time.Millisecond),
-		"cluster-node-timeout in milliseconds")
+	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0,
+		"cluster-node-timeout in milliseconds (default: as for 'clusterspec run')")
 	flags.IntVar(&f.parallel, "parallel", 2, "number of scenarios to run in parallel")
 	return cmd
 }
@@ -70,20 +71,36 @@ func (f *runFlags) init(cmd *cobra.Command) error {
 	if !f.whole {
 		f.tags, f.levels = "~@slow", []string{string(reports.Must)}
 	}
-	f.known.head = fmt.Sprintf(declarationHead, file) + f.settings(cmd)
+	f.known.head = fmt.Sprintf(declarationHead, file) + f.settings()
+	f.known.passesOthers = func() bool { return len(f.ids) > 0 && len(f.clients) == 0 && f.passesFirstScenario(cmd) }
 	err := run(cmd, f)
 	if err == nil && f.known.isIncomplete {
 		return &reports.ExitError{Code: reports.ExitInconclusive}
 	}
 	var ended *reports.ExitError
-	if _, missing := os.Stat(file); missing == nil && errors.As(err, &ended) {
+	switch _, missing := os.Stat(file); {
+	case missing == nil && errors.As(err, &ended):
 		return nil
+	case missing != nil && err == nil:
+		return &reports.ExitError{Code: reports.ExitNothing}
 	}
 	return err
 }
 
-// settings returns the flags as YAML, so that later runs use the same scenarios.
-func (f *runFlags) settings(cmd *cobra.Command) string {
+// firstScenario is the one that asks least of a server.
+const firstScenario = "basics/ping/1"
+
+// passesFirstScenario tells a server that fails all of a few selected scenarios from one that does not work at all.
+func (f *runFlags) passesFirstScenario(cmd *cobra.Command) bool {
+	first, silent := *f, &cobra.Command{}
+	first.ids, first.part, first.known, first.noReport, first.quiet = []string{firstScenario}, "", known{}, true, true
+	silent.SetOut(io.Discard)
+	silent.SetContext(cmd.Context())
+	return run(silent, &first) == nil
+}
+
+// settings returns the flags as YAML, so that later runs use the same scenarios under the same load.
+func (f *runFlags) settings() string {
 	text := fmt.Sprintf("targets: [%s]\n", quoted(f.targets[0]))
 	if len(f.clients) > 0 {
 		text += "client: " + quoted(f.clients[0]) + "\n"
@@ -104,8 +121,12 @@ func (f *runFlags) settings(cmd *cobra.Command) string {
 		text += "level: must          # remove this line to also run the levels should and may\n" +
 			"tags: \"~@slow\"       # remove this line to also run slow scenarios\n"
 	}
-	if cmd.Flags().Changed("node-timeout") {
+	if f.nodeTimeoutMillis != 0 {
 		text += fmt.Sprintf("node-timeout: %d\n", f.nodeTimeoutMillis)
+	}
+	if f.parallel != 0 {
+		text += fmt.Sprintf("%-20s # more is faster, but a slow server may then fail other scenarios\n",
+			fmt.Sprint("parallel: ", f.parallel))
 	}
 	return text
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -95,6 +96,41 @@ func TestRunAfterInit(t *testing.T) {
 		if code, out := execute(t, Run("test"), args...); code != reports.ExitExpected {
 			t.Errorf("%q: exit %d\n%s", args, code, out)
 		}
+	}
+}
+
+// TestGateAfterInit expects the load of init in the file, and a red gate if a declared scenario fails in another way.
+func TestGateAfterInit(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, out := execute(t, Init("test"), "--target", "reference:defect=ask-for-moved", "--id", "redirection/moved/1")
+	text, _ := os.ReadFile(SettingsFile)
+	if code != reports.ExitExpected || !strings.Contains(string(text), "\nparallel: 2 ") {
+		t.Fatalf("exit %d\n%s\n%s", code, out, text)
+	}
+	other := strings.Replace(string(text), `got: 'error "ASK`, `got: 'error "WRONG`, 1)
+	if err := os.WriteFile(SettingsFile, []byte(other), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if code, out := execute(t, Run("test")); code != reports.ExitUnexpected || !strings.Contains(out, "another way") {
+		t.Errorf("exit %d\n%s\n%s", code, out, other)
+	}
+}
+
+// TestInitOfDriverThatPassesNothing expects no declaration and no success.
+func TestInitOfDriverThatPassesNothing(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip("needs sh")
+	}
+	t.Chdir(t.TempDir())
+	const driver = `echo '{"library": "mine", "version": "1", "can": []}'
+while read -r line; do echo "$line" | sed 's/.*"id": *\([0-9]*\).*/{"id": \1, "error": "broken"}/'; done`
+	if err := os.WriteFile("driver", []byte(driver), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	code, out := execute(t, Init("test"), "--client", "exec:sh driver", "--id", "library/routing/1")
+	if _, err := os.Stat(SettingsFile); err == nil || code == reports.ExitExpected ||
+		!strings.Contains(out, "no scenario has passed") {
+		t.Errorf("exit %d, the file: %v\n%s", code, err, out)
 	}
 }
 
