@@ -23,8 +23,8 @@ func (p *Proxy) busLink(f *front, conn net.Conn) {
 	both.Wait()
 }
 
-// readFrames queues the frames of one direction until either end closes. If the bytes are not a frame, it forwards the
-// rest without parsing it.
+// readFrames queues the frames of one direction until either end closes. If the bytes are not a frame, it queues the rest
+// without parsing it.
 func (p *Proxy) readFrames(l *link, from, to net.Conn, inward bool) {
 	q, in := newQueue(), bus.NewReader(from)
 	var writing sync.WaitGroup
@@ -39,11 +39,11 @@ func (p *Proxy) readFrames(l *link, from, to net.Conn, inward bool) {
 			last = io.EOF
 		}
 	}
-	q.close()
 	if noFrame := (*bus.NoFrame)(nil); errors.As(last, &noFrame) {
-		writing.Wait()
-		io.Copy(to, in.Rest())
-	} else if !errors.Is(last, io.EOF) {
+		last = p.readOpaque(l, in.Rest(), q, inward)
+	}
+	q.close()
+	if !errors.Is(last, io.EOF) {
 		p.end(l)
 	}
 	writing.Wait()
@@ -87,15 +87,13 @@ func (p *Proxy) check(l *link, raw []byte, inward bool) (pass bool, due time.Tim
 			l.learn(who)
 		}
 	}
-	from, to := l.peer(), l.at
-	if !inward {
-		from, to = to, from
-	}
-	kind := bus.Type(0xffff) // matches no filter by type: the frame cannot be parsed
+	from, to := l.ends(inward)
+	kind := unknownType
 	if frame != nil {
 		kind = frame.Type.Plain()
 	}
 	p.mutex.Lock()
+	p.knewBusLink = p.knewBusLink || from != "" && to != ""
 	drop, delay := p.rules.Frame(from, to, kind)
 	p.mutex.Unlock()
 	if err == nil {

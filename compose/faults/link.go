@@ -13,6 +13,8 @@ type link struct {
 	once       sync.Once
 	done       chan struct{}
 
+	isAnonymous bool // it has carried bytes that are not frames, and its dialer was not found; under the proxy's lock
+
 	mutex sync.Mutex
 	who   string // the node that connected; "" for a client, and until the node has identified itself
 }
@@ -21,6 +23,14 @@ func (l *link) peer() string {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return l.who
+}
+
+// ends returns the sender and the receiver of a direction. Inward is towards the node that was dialed.
+func (l *link) ends(inward bool) (from, to string) {
+	if inward {
+		return l.peer(), l.at
+	}
+	return l.at, l.peer()
 }
 
 func (l *link) learn(who string) {

@@ -5,13 +5,15 @@
 //	rules.go     decides what happens to traffic; pure
 //	proxy.go     the ports, and the nodes behind them
 //	buslink.go   a link of the bus, frame by frame
+//	opaque.go    a link of a bus with another format
+//	dialers.go   which node has opened such a link
 //	stream.go    a connection to a client port, from a client, a replica, or a node that migrates keys
 //	queue.go     delayed frames
 //	commands.go  the requests in a stream
 //
 // The proxy learns from the traffic which node is at the other end of a link: a bus frame contains the port that its
 // sender announces, a replica sends its port (REPLCONF listening-port), and a node that sends keys (RESTORE-ASKING) has
-// received the MIGRATE for them through the proxy.
+// received the MIGRATE for them through the proxy. If the bus has another format, it asks the operating system.
 package faults
 
 import (
@@ -38,6 +40,7 @@ type Proxy struct {
 	Log bus.Log
 
 	serving sync.WaitGroup
+	dialers Dialers
 
 	dials, serves *tls.Config // TLS for outgoing and incoming connections; nil: plain text
 
@@ -48,6 +51,8 @@ type Proxy struct {
 	links    map[*link]bool
 	migrates map[string]string // source of the last MIGRATE, by target node
 	closed   bool
+
+	knewBusLink bool // both ends of a bus link have been known
 }
 
 // dialLimit ends the attempt to reach a paused node with a full accept queue.

@@ -25,12 +25,22 @@ func (e *NoFrame) Error() string { return fmt.Sprintf("no frame: it begins with 
 
 // Raw reads the next frame without parsing it.
 func (r *Reader) Raw() ([]byte, error) {
+	for i := range len(signature) { // a message of another format may be shorter than the head of a frame
+		begun, err := r.in.Peek(i + 1)
+		if err != nil {
+			return nil, err
+		}
+		if begun[i] != signature[i] {
+			begun, _ = r.in.Peek(min(8, r.in.Buffered()))
+			return nil, &NoFrame{string(begun)}
+		}
+	}
 	head, err := r.in.Peek(8)
 	if err != nil {
 		return nil, err
 	}
 	length := binary.BigEndian.Uint32(head[4:])
-	if string(head[:4]) != signature || length < lightBytes || length > Limit {
+	if length < lightBytes || length > Limit {
 		return nil, &NoFrame{string(head)}
 	}
 	frame := make([]byte, length)

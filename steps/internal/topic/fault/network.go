@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/faults"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
@@ -56,9 +57,20 @@ func (t *topic) proxy() (*faults.Proxy, error) {
 	return t.Cluster.Faults, nil
 }
 
+// knowingProxy returns the proxy if its faults would reach the bus. A server is not to blame for missing one that did
+// not.
+func (t *topic) knowingProxy() (*faults.Proxy, error) {
+	p, err := t.proxy()
+	if err == nil && !t.Cluster.Has(cluster.RedisBus) && !p.CanCutBus() {
+		return nil, &verdict.LackError{Lack: reports.Lack{Of: reports.LackTarget, Name: "proxy"},
+			Err: &verdict.Unsupported{Reason: "the proxy cannot tell which nodes the links of this bus connect"}}
+	}
+	return p, err
+}
+
 // changeProxyRules changes the rules of the proxy for the nodes of two subjects.
 func (t *topic) changeProxyRules(kind, one, other string, do func(r *faults.Rules, one, other []string)) error {
-	p, err := t.proxy()
+	p, err := t.knowingProxy()
 	if err != nil {
 		return err
 	}
@@ -97,7 +109,7 @@ func (t *topic) cutOffFrom(one, other string) error {
 }
 
 func (t *topic) breakLinks(one, other string) error {
-	p, err := t.proxy()
+	p, err := t.knowingProxy()
 	if err == nil {
 		t.RecordFault("break", one, other)
 		p.Break(one, other)
