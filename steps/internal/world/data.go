@@ -142,10 +142,23 @@ func (w *World) CheckKeys(m *cluster.Member, got, want []string) error {
 	return w.Check(m.Name, true, "", "")
 }
 
-// CheckKeyCount checks DBSIZE of every node of a subject.
+// KeyCount returns DBSIZE of a node, or the number of keys that it lists if its server does not count them.
+func (w *World) KeyCount(m *cluster.Member) (int, error) {
+	if w.Cluster.Has(cluster.KeyCounts) {
+		return w.AskInt(m, "DBSIZE")
+	}
+	reply, err := m.Ask(w.Ctx, "KEYS", "*")
+	if err != nil {
+		return 0, err
+	}
+	keys, err := m.Items(reply, "KEYS", "*")
+	return len(keys), err
+}
+
+// CheckKeyCount checks the key count of every node of a subject.
 func (w *World) CheckKeyCount(subject string, count int) error {
 	return w.Each(subject, func(m *cluster.Member) error {
-		n, err := w.AskInt(m, "DBSIZE")
+		n, err := w.KeyCount(m)
 		if err != nil {
 			return err
 		}

@@ -33,7 +33,7 @@ func (t *topic) keyCountStatements() []step.Sentence {
 func (t *topic) keyCountsAddUp(count int) error {
 	sum := 0
 	for _, m := range t.Primaries() {
-		n, err := t.AskInt(m, "DBSIZE")
+		n, err := t.KeyCount(m)
 		if err != nil {
 			return err
 		}
@@ -46,7 +46,7 @@ func (t *topic) keyCountsAddUp(count int) error {
 // np of n keys with a standard deviation of sqrt(np(1-p)).
 func (t *topic) sharesAreFair(deviations int) error {
 	for i, m := range t.Primaries() {
-		held, err := t.AskInt(m, "DBSIZE")
+		held, err := t.KeyCount(m)
 		if err != nil {
 			return err
 		}
@@ -72,7 +72,7 @@ func (t *topic) overSlots(m *cluster.Member, command func(slot string) []string)
 
 func (t *topic) slotCountsAddUp() error {
 	return t.Each("every node", func(m *cluster.Member) error {
-		held, err := t.AskInt(m, "DBSIZE")
+		held, err := t.KeyCount(m)
 		if err != nil {
 			return err
 		}

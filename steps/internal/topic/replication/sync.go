@@ -55,11 +55,11 @@ func (t *topic) isInSync(replica, primary *cluster.Member) error {
 
 func (t *topic) replicasHoldAsMany() error {
 	return t.EachReplica(func(replica, primary *cluster.Member) error {
-		want, err := t.AskInt(primary, "DBSIZE")
+		want, err := t.KeyCount(primary)
 		if err != nil {
 			return err
 		}
-		got, err := t.AskInt(replica, "DBSIZE")
+		got, err := t.KeyCount(replica)
 		if err != nil {
 			return err
 		}
