@@ -39,6 +39,7 @@ const (
 	canControl    = "controller"
 	canMoveAtOnce = "atomic-moves"
 	canSelect     = "two-databases"
+	canElect      = "elections"
 )
 
 // Abilities that no tag names. Options are abilities too, by their text.
@@ -94,7 +95,7 @@ func probes(isMix bool) map[string]string {
 func (s *search) examine(ctx context.Context) abilities {
 	can := abilities{}
 	for _, name := range []string{canKill, canStop, canRestart, canPause, canWipe, canProxy, canAppend, canConfigure,
-		canControl} {
+		canControl, canElect} {
 		can[name] = s.player.Lacks(name) == ""
 	}
 	var names, features []string

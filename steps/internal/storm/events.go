@@ -50,7 +50,8 @@ var allRestart = &kind{name: "all-restart", does: "all nodes restart from their 
 
 var kinds = append([]*kind{
 	{name: "primary-fails", does: "a primary is killed, stopped, paused or cut off, and a replica has to take over",
-		class: outage, weight: 4, replicas: 1, needs: []string{canKill, canRestart}, write: (*script).primaryFails},
+		class: outage, weight: 4, replicas: 1, needs: []string{canKill, canRestart, canElect},
+		write: (*script).primaryFails},
 	{name: "primary-restarts", does: "a primary restarts from its files, after a shutdown or without one",
 		class: outage, weight: 3, needs: []string{canRestart, saveOption.String()}, write: (*script).primaryRestarts},
 	allRestart,
@@ -92,8 +93,8 @@ var kinds = append([]*kind{
 	{name: "managed-move", does: "the controller moves slots, and may be killed meanwhile", class: move, weight: 6,
 		twoShards: true, by: controller, write: (*script).managedMove},
 	{name: "interrupted-managed-move", does: "an end of the controller's move is killed while a slot is open",
-		class: move, weight: 6, twoShards: true, replicas: 1, needs: []string{canKill, canRestart}, by: controller,
-		write: (*script).interruptedManagedMove},
+		class: move, weight: 6, twoShards: true, replicas: 1, needs: []string{canKill, canRestart, canElect},
+		by: controller, write: (*script).interruptedManagedMove},
 }, damagedKinds()...)
 
 func (k *kind) isPossible(h *history, can abilities) bool {

@@ -183,6 +183,10 @@ func (s *script) partition(e event) {
 	switch e.number("how", 3) {
 	case 0:
 		s.cut("%s cut off from the others", subject(s.nodesOf(e.shard)))
+		if !s.can[canElect] { // nobody has to notice it
+			s.last(2)
+			return
+		}
 		s.afterAllFaults(func() {
 			s.demand(`node %s reports cluster_state "fail"`, one)
 			s.demand(`node %s marks node %s as "fail"`, other, one)

@@ -86,7 +86,7 @@ func damagedKinds() (all []*kind) {
 	for _, op := range operations {
 		all = append(all, &kind{name: "damaged-" + op.name, does: op.does + " meets a damage", class: final, weight: 1,
 			twoShards: true, replicas: 1, by: controller,
-			needs: []string{canKill, canRestart, canConfigure, noMigration.String()},
+			needs: []string{canKill, canRestart, canConfigure, canElect, noMigration.String()},
 			write: func(s *script, e event) { newCrossing(s, e).write(op, s.damageOf(e)) }})
 	}
 	return all

@@ -60,7 +60,7 @@ func (s *script) interruptedMove(e event) {
 	}
 	s.open(t)
 	victim := event{shard: pick(e, "end", t.from, t.to), chance: e.chance}
-	if replica := s.replica(victim); s.can.all(canKill, canRestart) && e.number("planned", 3) > 0 {
+	if replica := s.replica(victim); s.can.all(canKill, canRestart, canElect) && e.number("planned", 3) > 0 {
 		s.fail(s.primary[victim.shard], killed)
 		if s.replicas == 1 && victim.shard == t.to {
 			s.undo("within %d node timeouts every node lists %s as a replica of %s", patience, t.target, replica)
@@ -122,7 +122,7 @@ func (s *script) abortedAtomicMove(e event) {
 	s.undo("%s", option{slowOption.name, "0"}.step("node "+t.source))
 	s.do("an atomic move of slots %d-%d from node %s to node %s begins", t.first, t.last, t.source, t.target)
 	s.wait(1)
-	if s.replicas > 0 && s.can.all(canKill, canRestart) && s.maybe(e, "kill") {
+	if s.replicas > 0 && s.can.all(canKill, canRestart, canElect) && s.maybe(e, "kill") {
 		s.fail(t.target, killed)
 		s.demandFailover(t.to, s.replica(event{shard: t.to, chance: e.chance}))
 	} else {

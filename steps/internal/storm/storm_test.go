@@ -205,3 +205,17 @@ func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 		t.Errorf("of %d kinds of events, only these were drawn: %v", len(kinds), drawn)
 	}
 }
+
+func TestNobodyTakesOverWithoutElections(t *testing.T) {
+	s := &search{player: &fakePlayer{lacks: []string{canElect}}}
+	s.places = make(chan struct{}, 1)
+	can := s.examine(t.Context())
+	electing := regexp.MustCompile(`exactly one of|"fail"`)
+	for number := 1; number <= 300; number++ {
+		for _, l := range write(draw(1, number, can, false, kinds), can).lines {
+			if electing.MatchString(l.text) {
+				t.Fatalf("history %d: %s", number, l.text)
+			}
+		}
+	}
+}
