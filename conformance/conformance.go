@@ -114,7 +114,7 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 		Targets: []target.Target{target.FormedBy(server, o.Form)}, Names: []string{name}, Features: files, IDs: o.IDs,
 		Tags: o.Tags, Levels: o.Levels, Part: o.Suite, Require: o.Require, Retry: o.Retry, Clients: clients,
 		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed),
-		Suite: "go test", Command: []string{"go", "test"},
+		Suite: "go test", Command: []string{"go", "test"}, AbsentPremises: known.AbsentPremises,
 	}
 	if o.Parallel == 0 {
 		options.Parallel = parallel

@@ -306,6 +306,9 @@ func (c *Console) targets(b *strings.Builder, r *Report) {
 		if t.Joined {
 			fmt.Fprintf(b, "  joined  %s%s\n", text.OneLine(t.Name, 0), text.After(" · ", text.OneLine(t.Identity(),
 				0)))
+			for _, premise := range t.AbsentPremises() {
+				fmt.Fprintf(b, "          without %s · %s\n", premise, text.OneLine(t.Lacks[premise], 0))
+			}
 		}
 	}
 	for _, t := range r.Targets {

@@ -21,7 +21,8 @@ import (
 // fake is a target of scripted TCP servers in this process. It implements just what the scenarios of
 // verdicts_test.go need, with one fault, its lie.
 type fake struct {
-	lie      string
+	lie string
+	habits
 	moved    atomic.Int32 // number of redirections
 	clusters atomic.Int32 // number of clusters with more than two nodes
 }
@@ -45,6 +46,9 @@ func (f *fake) Start(_ context.Context, t target.Topology) (target.Cluster, erro
 			return nil, err
 		}
 		n := &fakeNode{c: c, listener: listener, index: i}
+		if f.countsNothing && t.Nodes == 1 { // as if it had been given its topology
+			n.owns, n.slots = true, wire.SlotRange{To: wire.Slots - 1}
+		}
 		c.nodes = append(c.nodes, n)
 		go n.serve()
 	}
@@ -178,6 +182,9 @@ func (n *fakeNode) answer(args []string) string {
 		}
 		return ok
 	case "DBSIZE":
+		if n.c.fake.countsNothing {
+			return ":0\r\n"
+		}
 		count := 0
 		for key := range n.c.keys {
 			if n.serves(key) || n.c.lies("keeps-a-stray-key") && n.index == 1 {
@@ -222,6 +229,9 @@ func (n *fakeNode) listKeys() string {
 func (n *fakeNode) answerConfig(args []string) string {
 	if args[1] == "SET" {
 		return ok
+	}
+	if args[1] != "GET" {
+		return "-ERR unknown subcommand\r\n"
 	}
 	return "*2\r\n" + bulkReply(args[2]) + bulkReply("yes")
 }
@@ -282,6 +292,9 @@ func (n *fakeNode) answerCluster(args []string) string {
 	if n.c.lie == "knows-no-cluster" {
 		return "-ERR unknown command 'CLUSTER'\r\n"
 	}
+	if slices.Contains(n.c.fake.without, strings.ToUpper(args[0])) {
+		return "-ERR unknown subcommand\r\n"
+	}
 	switch strings.ToUpper(args[0]) {
 	case "MYID":
 		return bulkReply(n.id())
@@ -325,9 +338,14 @@ func (n *fakeNode) answerCluster(args []string) string {
 		return fmt.Sprintf(":%d\r\n", slot)
 	case "MEET":
 		n.met = true
+		if first := n.c.fake.greeting; first != "" && len(n.c.nodes) == 1 {
+			go greet(args[1], args[2], first)
+		}
 		return ok
 	case "SET-CONFIG-EPOCH":
 		return ok
+	case "FAILOVER":
+		return "-ERR You should send CLUSTER FAILOVER to a replica\r\n"
 	}
 	return "-ERR unknown subcommand\r\n"
 }
@@ -346,6 +364,9 @@ func (n *fakeNode) Log() (string, error) {
 func (n *fakeNode) NodesConf() (string, error) {
 	n.c.mutex.Lock()
 	defer n.c.mutex.Unlock()
+	if own := n.c.fake.nodesConf; own != "" {
+		return own, nil
+	}
 	text, vote := n.nodes(), 1
 	if n.index == 0 {
 		switch {

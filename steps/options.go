@@ -45,6 +45,9 @@ type Options struct {
 	Require bool
 	// RequireTools also makes it a failure if this machine lacks something: redis-cli, a client library, small disks.
 	RequireTools bool
+	// AbsentPremises returns the premises, such as "elections", that count as absent on a target whatever its
+	// examination has found, each with the reason. It may be nil.
+	AbsentPremises func(reports.Target) map[string]string
 	// Profile names the profile for all targets: "redis-6.2". If it is empty, each target's version decides.
 	Profile string
 	// OwnKeys allows writing keys with the harness's own prefix, which expire, to clusters that the harness did not

@@ -140,7 +140,7 @@ func (c *candidate) neededAbilities(chosen catalogue.Catalogue, o *Options) map[
 		if c.missingCommandFor(s) != "" {
 			continue
 		}
-		for _, need := range s.Needs {
+		for _, need := range slices.Concat(s.Needs, s.Premises()) {
 			needed[need] = true
 		}
 	}
@@ -259,6 +259,7 @@ func examineAll(ctx context.Context, o *Options, p plan) []*candidate {
 			if i < len(o.Names) && o.Names[i] != "" {
 				candidates[i].report.Name, candidates[i].report.Label = o.Names[i], o.Names[i]
 			}
+			candidates[i].overrule(o)
 		})
 	}
 	joining.Wait()

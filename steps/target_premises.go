@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
@@ -32,6 +33,7 @@ func (c *candidate) findPremises(
 	noElections := c.lackOfCommand(ctx, n, "elections", "CLUSTER", "FAILOVER") // a primary refuses it
 	if reply := c.missingCommands[meetCommand]; reply != "" {
 		c.noteMissing(cluster.RedisBus, hasNo("cluster bus of Redis", meetCommand, reply))
+		c.noteMissing("proxy", hasNo("bus that the proxy could cut", meetCommand, reply))
 		noElections = hasNo("elections", meetCommand, reply)
 	} else if needed[cluster.RedisBus] || needed["proxy"] || noEpochs != "" || noElections != "" {
 		greeting, err := c.busGreeting(ctx, options)
@@ -42,10 +44,37 @@ func (c *candidate) findPremises(
 			return n.revive(ctx)
 		}
 		c.noteMissing(cluster.RedisBus, greeting.whyForeign())
+		c.noteMissing("proxy", greeting.whyUncuttable())
 	}
 	c.noteMissing(cluster.ConfigEpochs, noEpochs)
 	c.noteMissing(cluster.Elections, noElections)
 	return n.revive(ctx)
+}
+
+// overrule treats the premises that the user rules out as absent.
+func (c *candidate) overrule(o *Options) {
+	if o.AbsentPremises == nil || !c.report.Joined {
+		return
+	}
+	for premise, reason := range o.AbsentPremises(c.report) {
+		if c.missing[premise] == "" {
+			c.missing[premise] = "the declaration rules out " + premise + ": " + reason
+		}
+	}
+	if c.missing["nodes-conf-edit"] == "" {
+		c.noteMissing("nodes-conf-edit", c.missing[cluster.NodesConf])
+	}
+	c.report.Lacks = c.missingInTarget()
+}
+
+// absentPremiseOf returns the first premise of a scenario that does not hold for the target, or "".
+func (c *candidate) absentPremiseOf(s *catalogue.Scenario) string {
+	for _, premise := range s.Premises() {
+		if c.missing[premise] != "" {
+			return premise
+		}
+	}
+	return ""
 }
 
 // noteMissing notes why the target lacks an ability, unless the reason is "".

@@ -32,6 +32,9 @@ func (c *candidate) cannotRun(s *catalogue.Scenario, o *Options) (reports.Verdic
 			return o.lackVerdict(), reason
 		}
 	}
+	if premise := c.absentPremiseOf(s); premise != "" {
+		return o.lackVerdict(), c.missing[premise]
+	}
 	if needed := neededPermission(s); c.exists && needed > o.permission() {
 		return o.lackVerdict(),
 			"the suite did not start this cluster, and the scenario would change it; " + needed.Flag()
@@ -83,6 +86,9 @@ func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 			}
 			return &reports.Lack{Of: of, Name: need}
 		}
+	}
+	if premise := c.absentPremiseOf(s); premise != "" && reason == c.missing[premise] {
+		return &reports.Lack{Of: reports.LackTarget, Name: premise}
 	}
 	if absent, _ := c.profile.For(s.ID); absent != "" ||
 		s.Since != "" && c.level != "" && catalogue.CompareVersions(c.level, s.Since) < 0 {

@@ -26,6 +26,10 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 		declare(x, &command.Entry, reports.Unsupported, today)
 		return
 	}
+	if premise := f.premiseOf(x); premise != nil {
+		declare(x, &premise.Entry, reports.Unsupported, today)
+		return
+	}
 	if feature := f.featureOf(c, t); feature != nil && f.lacks(x, c, t, feature) {
 		declare(x, &feature.Entry, reports.Unsupported, today)
 		return
@@ -173,7 +177,7 @@ func (f *File) whyNotMissing(u *Feature, r *reports.Report, t reports.Target, al
 		return x.Target == t.Name && x.Lacking != nil && x.Lacking.Of == reports.LackServer &&
 			x.Lacking.Word() == u.Name
 	}
-	if u.Kind == "command" && slices.ContainsFunc(r.Results, waits) {
+	if u.isPremise() || u.Kind == "command" && slices.ContainsFunc(r.Results, waits) {
 		return ""
 	}
 	if !slices.ContainsFunc(all, needs) {

@@ -193,6 +193,7 @@ func run(cmd *cobra.Command, f *runFlags) error {
 	}
 	defer kit.Close()
 	options := f.options(on)
+	options.AbsentPremises = f.known.declaration.AbsentPremises
 	options.Progress = f.known.declaring(console.Event)
 	report, err := steps.Run(ctx, options)
 	if err != nil {

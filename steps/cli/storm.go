@@ -85,6 +85,8 @@ func Storm(version string, simulator Simulator) *cobra.Command {
 	flags.StringVar(&f.run.profile, "profile", "",
 		"use this version profile, such as redis-6.2, instead of the detected one")
 	flags.StringVar(&f.run.form, "form", "", formHelp)
+	flags.StringVar(&f.run.known.declarationFile, "declaration", "",
+		"file that rules out premises, such as elections (docs/running.md)")
 	flags.BoolVar(&f.run.quiet, "quiet", false, "print only the summary, without progress")
 	flags.BoolVar(&f.run.verbose, "verbose", false, "print a line for each history")
 	addSecure(flags, &f.run.secure)
@@ -149,6 +151,9 @@ func (f *stormFlags) storm(cmd *cobra.Command) error {
 	if err := f.complete(cmd); err != nil {
 		return &steps.UsageError{Reason: err.Error()}
 	}
+	if err := f.run.known.read(); err != nil {
+		return err
+	}
 	on, err := parseTargets(f.run.targets, f.run.form, &f.run.connect)
 	if err != nil {
 		return err
@@ -183,6 +188,7 @@ func (f *stormFlags) search(ctx context.Context, on namedTargets, output *stormO
 		Targets: on.targets, Names: on.names, Features: features.FS, Profile: f.run.profile, Seed: f.Seed,
 		Destructive: f.run.destructive, NodeTimeout: time.Duration(f.run.nodeTimeoutMillis) * time.Millisecond,
 		Suite: f.run.suite, Command: access.HideArgs(os.Args),
+		AbsentPremises: f.run.known.declaration.AbsentPremises,
 	}, storm.Sample)
 	if err != nil {
 		return nil, err
