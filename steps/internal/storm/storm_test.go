@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
@@ -218,4 +219,26 @@ func TestNobodyTakesOverWithoutElections(t *testing.T) {
 			}
 		}
 	}
+}
+
+// slowPlayer takes a minute for each scenario.
+type slowPlayer struct{ fakePlayer }
+
+func (p *slowPlayer) Play(ctx context.Context, feature string, recorded bool) (*record.Played, error) {
+	time.Sleep(time.Minute)
+	return p.fakePlayer.Play(ctx, feature, recorded)
+}
+
+// TestTimeCountsAfterExamining runs in virtual time.
+func TestTimeCountsAfterExamining(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, err := Search(t.Context(), &slowPlayer{}, Options{Seed: 1, For: 90 * time.Second, Parallel: 1,
+			Ended: func(*Summary, *Run) {}, Changed: func(*Summary, *Finding) {}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(s.Runs) != 2 {
+			t.Errorf("%d histories ran, want 2", len(s.Runs))
+		}
+	})
 }
