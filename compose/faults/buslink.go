@@ -23,8 +23,8 @@ func (p *Proxy) busLink(f *front, conn net.Conn) {
 	both.Wait()
 }
 
-// readFrames queues the frames of one direction until either end closes. If the bytes are not a frame, it queues the rest
-// without parsing it.
+// readFrames queues the frames of one direction until either end closes. If the bytes are not a frame, it queues the
+// rest without parsing it.
 func (p *Proxy) readFrames(l *link, from, to net.Conn, inward bool) {
 	q, in := newQueue(), bus.NewReader(from)
 	var writing sync.WaitGroup

@@ -32,7 +32,7 @@ func (p *Proxy) readOpaque(l *link, in io.Reader, q *queue, inward bool) error {
 	}
 }
 
-// awaitFilters waits while all traffic of a direction is to be lost, and returns its delay and whether the link is open.
+// awaitFilters waits while all traffic of a direction is to be lost, and returns its delay.
 func (p *Proxy) awaitFilters(l *link, inward bool) (delay time.Duration, open bool) {
 	from, to := l.ends(inward)
 	for {

@@ -14,8 +14,8 @@ var premiseWords = []struct {
 	premise string
 	words   *regexp.Regexp
 }{
-	{"redis-bus", regexp.MustCompile(`\bpuppets? [A-Z]|\ba stranger (sends|opens)\b|\bon the bus\b|\bbus messages\b` +
-		`|\bha(s|ve) sent node\b|\basked for votes\b|\bcluster_stats_messages_`)},
+	{"redis-bus", regexp.MustCompile(`\bpuppets? [A-Z]|\ba stranger (sends|opens|asks)\b|\bon the bus\b|\bbus messages\b` +
+		`|\bha(s|ve) sent node\b|\basked for votes\b|\bcluster_stats_messages_|\b(accept|reject)s? a peer\b`)},
 	{"epochs", regexp.MustCompile(`\b(config|current) epochs?\b|\bthe epoch\b|\bcluster_(current|my)_epoch\b` +
 		`|\bCLUSTER (BUMPEPOCH|SET-CONFIG-EPOCH)\b`)},
 	{"elections", regexp.MustCompile(`\bmarks? .* as "fail\??"|\bsuspects?\b|\bhealth bulk "fail|\bvotes?\b` +
@@ -36,7 +36,7 @@ var (
 // Premises returns the parts of Redis's design that the scenario's steps rest on, by the names of their abilities.
 func (s *Scenario) Premises() []string {
 	var all []string
-	if slices.ContainsFunc(s.Steps, namesFrameType) {
+	if slices.Contains(s.Needs, "puppet") || slices.ContainsFunc(s.Steps, namesFrameType) {
 		all = append(all, "redis-bus")
 	}
 	text := strings.Join(s.Steps, "\n")

@@ -8,6 +8,7 @@ import (
 func TestPremisesFollowFromSteps(t *testing.T) {
 	const takeover = "every running node lists A1 as a primary"
 	for steps, want := range map[string]string{
+		"a stranger asks node B to meet 2 nodes":                                               "redis-bus",
 		"a puppet P joins":                                                                     "redis-bus",
 		"ping frames from node A to node B are lost":                                           "redis-bus",
 		"all frames from node A to node B are lost":                                            "",

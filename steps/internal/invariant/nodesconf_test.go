@@ -21,7 +21,8 @@ func TestUnreadableNodesConfIsAHarnessError(t *testing.T) {
 	for err, want := range map[error]reports.Verdict{
 		fs.ErrPermission: reports.HarnessError, fs.ErrNotExist: reports.Pass,
 	} {
-		got := MatchesNodesConf(&cluster.View{Cluster: &cluster.Cluster{}, Of: &cluster.Member{Node: unreadable{err: err}}})
+		got := MatchesNodesConf(&cluster.View{Cluster: &cluster.Cluster{},
+			Of: &cluster.Member{Node: unreadable{err: err}}})
 		if verdict.Of(got) != want {
 			t.Errorf("%v: got %v, want the verdict %v", err, got, want)
 		}
