@@ -175,8 +175,9 @@ func (c *candidate) commandsOf(s *catalogue.Scenario) []string {
 		}
 	}
 	for _, tag := range s.Tags {
-		if name, is := strings.CutPrefix(tag, "@cmd:"); is && !isOfOneDialect(s, taggedCommand(name)) {
-			needed = append(needed, taggedCommand(name))
+		name, is := strings.CutPrefix(tag, "@cmd:")
+		if command := taggedCommand(name); is && !isOfOneDialect(s, command) && !c.adapterReplaces(s, command) {
+			needed = append(needed, command)
 		}
 	}
 	return needed
@@ -202,15 +203,14 @@ func taggedCommand(name string) string {
 }
 
 // commandsToForm returns the commands that the scenario's cluster needs, in a sensible order for implementing them.
-// Nodes that are given their topology need only CLUSTER MEET, and only for scenarios that change the cluster.
+// Nodes that are given their topology need only CLUSTER MEET, and only for scenarios about the bus.
 func commandsToForm(s *catalogue.Scenario, static bool) []string {
 	var all []string
 	if s.Shape.Strangers == 0 && !s.Shape.Alone && !static {
 		all = append(all, "CLUSTER NODES", "CLUSTER ADDSLOTS")
 	}
-	needs := s.Means()
-	if s.Shape.Nodes() > 1 && (!static || slices.Contains(needs, "bus") || slices.Contains(needs, "failures")) ||
-		s.Shape.Demands != (catalogue.Demands{}) {
+	meets := s.Shape.Nodes() > 1 || s.Shape.Demands != (catalogue.Demands{})
+	if meets && (!static || s.Shape.Managed || slices.Contains(s.Means(), "bus")) {
 		all = append(all, meetCommand)
 	}
 	if s.Shape.Replicas > 0 && !static {

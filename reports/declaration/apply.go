@@ -26,6 +26,10 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 		declare(x, &command.Entry, reports.Unsupported, today)
 		return
 	}
+	if premise := f.premiseOf(x); premise != nil {
+		declare(x, &premise.Entry, reports.Unsupported, today)
+		return
+	}
 	at := slices.IndexFunc(f.Deviations, func(d Deviation) bool { return d.ID == c.ID })
 	isPinned := at >= 0 && f.Deviations[at].Pin != Pin{} && len(x.Steps) > 0 // says more than an entry for a feature
 	if feature := f.featureOf(x, c, t); feature != nil && !isPinned {
@@ -189,7 +193,7 @@ func (f *File) whyNotMissing(u *Feature, r *reports.Report, t reports.Target, al
 		return x.Target == t.Name && x.Lacking != nil && x.Lacking.Of == reports.LackServer &&
 			x.Lacking.Word() == u.Name
 	}
-	if u.Kind == "command" && slices.ContainsFunc(r.Results, waits) {
+	if u.isPremise() || u.Kind == "command" && slices.ContainsFunc(r.Results, waits) {
 		return ""
 	}
 	if !slices.ContainsFunc(all, needs) {

@@ -20,9 +20,14 @@ type Player interface {
 
 // Sample is a feature that needs what histories need, for examining a target.
 const Sample = `Feature: What a storm needs
-  @needs:proxy @needs:append-only @needs:pause
+  @needs:append-only @needs:pause
   Scenario: A cluster with replicas
     Given a cluster of 3 primaries with 1 replica each
+    Then every node reports cluster_state "ok"
+
+  @needs:proxy
+  Scenario: A cluster with a bus
+    Given a cluster of 3 primaries
     Then every node reports cluster_state "ok"
 `
 
@@ -39,6 +44,7 @@ const (
 	canControl    = "controller"
 	canMoveAtOnce = "atomic-moves"
 	canSelect     = "two-databases"
+	canElect      = "elections"
 )
 
 // Abilities that no tag names. Options are abilities too, by their text.
@@ -94,7 +100,7 @@ func probes(isMix bool) map[string]string {
 func (s *search) examine(ctx context.Context) abilities {
 	can := abilities{}
 	for _, name := range []string{canKill, canStop, canRestart, canPause, canWipe, canProxy, canAppend, canConfigure,
-		canControl} {
+		canControl, canElect} {
 		can[name] = s.player.Lacks(name) == ""
 	}
 	s.examineAdapter(can)

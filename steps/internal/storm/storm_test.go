@@ -207,6 +207,20 @@ func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	}
 }
 
+func TestNobodyTakesOverWithoutElections(t *testing.T) {
+	s := &search{player: &fakePlayer{lacks: []string{canElect}}}
+	s.places = make(chan struct{}, 1)
+	can := s.examine(t.Context())
+	electing := regexp.MustCompile(`exactly one of|"fail"`)
+	for number := 1; number <= 300; number++ {
+		for _, l := range write(draw(1, number, can, false, kinds), can).lines {
+			if electing.MatchString(l.text) {
+				t.Fatalf("history %d: %s", number, l.text)
+			}
+		}
+	}
+}
+
 // slowPlayer takes a minute for each scenario.
 type slowPlayer struct{ fakePlayer }
 
