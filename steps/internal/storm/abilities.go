@@ -85,7 +85,9 @@ func probes(isMix bool) map[string]string {
 		canSelect:     scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
 		canScript:     scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
 		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
-		canExpire: scenario("@since:7.0", `every node reports cluster_state "ok"`),
+		// Other servers keep whole seconds only.
+		canExpire: scenario("@since:7.0", `"SET hello 1 PXAT 4102444800123" sent to node A gives simple "OK"`,
+			`"PEXPIRETIME hello" sent to node A gives integer 4102444800123`),
 	}
 	for _, o := range slices.Concat(options, appendOptions, []option{saveOption, syncOption, slowOption}) {
 		all[o.String()] = scenario("", o.step("every node"))

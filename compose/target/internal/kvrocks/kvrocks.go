@@ -111,7 +111,8 @@ func setTopology(ctx context.Context, node target.Place, plan target.Plan, versi
 }
 
 // move migrates one slot at a time, and announces each at once: until then, clients that reload the slot map after
-// MOVED get the old owner.
+// MOVED get the old owner. The pause also matters to Kvrocks 2.3, whose target deletes the keys that it imports if it
+// notices only then that the link of the last migration has closed.
 func move(ctx context.Context, c target.Change, version int) error {
 	for slot := c.Slots.From; slot <= c.Slots.To; slot++ {
 		number := strconv.Itoa(slot)
