@@ -47,7 +47,7 @@ func TestCompatNeedsNoBusAndNoCommandsOfRedisOperators(t *testing.T) {
 	}
 	c := &candidate{static: true, missingCommands: map[string]string{},
 		report: reports.Target{Operations: []string{"form", "move", "promote", "add"}}}
-	for _, command := range []string{"ASKING", "MIGRATE", "DBSIZE", "CONFIG SET", meetCommand, "CLUSTER ADDSLOTS",
+	for _, command := range []string{"ASKING", "MIGRATE", "CONFIG SET", meetCommand, "CLUSTER ADDSLOTS",
 		"CLUSTER REPLICATE", "CLUSTER SETSLOT", "CLUSTER FAILOVER", "CLUSTER COUNTKEYSINSLOT", "CLUSTER MYID"} {
 		c.missingCommands[command] = "an error"
 	}

@@ -64,6 +64,13 @@ Feature: What clients see of planned changes
       Then within 10 node timeouts a read-only client of node B1 reads "1" from key "hello"
       And within 5 node timeouts "GET hello" sent to node A1 gives error "MOVED 866 <B.addr>"
 
+    @id:clients/moved/7 @must @since:7.0 @cmd:ssubscribe
+    Scenario: Subscribers of a shard channel are unsubscribed when its slot has moved
+      Given a cluster of 3 primaries
+      And a client subscribes to shard channel "hello" on node A
+      When slots 866-866 are moved from node A to node B
+      Then within 3 node timeouts the subscriber is unsubscribed from shard channel "hello"
+
   Rule: After a promotion, the old primary sends clients to the new one, which has every write
 
     @id:clients/promoted/1 @must

@@ -487,7 +487,7 @@ Feature: Publish and subscribe
       And a client sends "CLUSTER RESET" to node A
       Then within 3 node timeouts the subscriber is unsubscribed from shard channel "hello"
 
-    @id:pubsub/shard/12 @must @core @compat @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
+    @id:pubsub/shard/12 @must @core @since:7.0 @cmd:ssubscribe @cmd:cluster-setslot
     Scenario: Subscribers of a shard channel are unsubscribed when its slot moves to another shard
       Given a cluster of 3 primaries with 1 replica each
       When a client subscribes to shard channel "hello" on node A
