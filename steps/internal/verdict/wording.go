@@ -32,10 +32,15 @@ const (
 )
 
 // MadeUpRequests returns requests for a subcommand of a container that no server has, or for such a command if the
-// container is "". Some servers answer differently if there are arguments.
+// container is "". Some servers answer differently without arguments. That is only tried where it matters most, since
+// servers under development crash on requests that are shorter than they expect.
 func MadeUpRequests(container string) [][]string {
 	bare := append(strings.Fields(container), madeUpName)
-	return [][]string{bare, slices.Concat(bare, []string{madeUpArgument, madeUpArgument})}
+	requests := [][]string{slices.Concat(bare, []string{madeUpArgument, madeUpArgument})}
+	if container == "" || container == "CLUSTER" {
+		requests = append(requests, bare)
+	}
+	return requests
 }
 
 // aboutState matches errors that say nothing about the command, because the node would refuse others too.
