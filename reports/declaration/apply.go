@@ -26,7 +26,7 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 		declare(x, &command.Entry, reports.Unsupported, today)
 		return
 	}
-	if premise := f.premiseOf(x); premise != nil {
+	if premise := f.premiseOf(x, t); premise != nil {
 		declare(x, &premise.Entry, reports.Unsupported, today)
 		return
 	}

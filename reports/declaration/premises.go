@@ -22,12 +22,18 @@ func (f *File) AbsentPremises(t reports.Target) map[string]string {
 
 func (f *Feature) isPremise() bool { return f.Kind == "ability" && result.IsPremise(f.Name) }
 
-// premiseOf returns the entry for the absent premise that kept a case from starting. The case need not have its tag.
-func (f *File) premiseOf(x *reports.Result) *Feature {
+// premiseOf returns the entry for the absent premise that kept a case from starting.
+func (f *File) premiseOf(x *reports.Result, t reports.Target) *Feature {
 	for i := range f.Unsupported {
-		if u := &f.Unsupported[i]; u.isPremise() && lacksAbility(*x) && x.Lacking.Name == u.Name {
+		if u := &f.Unsupported[i]; u.isPremise() && isKeptBy(u.Name, x, t) {
 			return u
 		}
 	}
 	return nil
+}
+
+// isKeptBy reports whether an absent premise kept a case from starting. Only the reason shows it: the case need not
+// have the premise's tag, and with --require it has failed.
+func isKeptBy(premise string, x *reports.Result, t reports.Target) bool {
+	return len(x.Steps) == 0 && t.Lacks[premise] != "" && x.Reason == t.Lacks[premise]
 }

@@ -21,7 +21,8 @@ func TestPremiseIsRuledOutAndNotStale(t *testing.T) {
 		t.Errorf("ruled out for another target: %v", got)
 	}
 	required := &r.Results[0] // as with --require
-	required.Steps, required.Lacking = nil, &reports.Lack{Of: reports.LackTarget, Name: "elections"}
+	required.Steps, required.Reason = nil, "it has no elections"
+	r.Targets[0].Lacks["elections"] = required.Reason
 	f.Apply(r, suite(), today)
 	if required.Verdict != unsupported || required.Declared == nil || len(r.Declaration.Stale) > 0 {
 		t.Errorf("%s, declared %v, stale %v", required.Verdict, required.Declared, r.Declaration.Stale)

@@ -268,6 +268,11 @@ func missingAbility(r *reports.Report, x reports.Result, t reports.Target) strin
 	if len(x.Steps) > 0 {
 		return ""
 	}
+	for _, premise := range t.AbsentPremises() {
+		if isKeptBy(premise, &x, t) {
+			return premise
+		}
+	}
 	for _, c := range r.Cases {
 		for _, need := range c.Needs {
 			if c.ID == x.Case && t.Lacks[need] != "" {
