@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,8 +32,10 @@ const busSignature = "RCmb"
 func (g greeting) isOfRedis() bool { return g.first == busSignature }
 
 // whyForeign says why the bus has another format, or returns "". Silence may be a bug, and is left to the scenarios.
+// TLS with certificates that the harness does not have hides the format.
 func (g greeting) whyForeign() string {
-	if g.first == "" || g.isOfRedis() {
+	const tlsHandshake = "\x16\x03"
+	if g.first == "" || g.isOfRedis() || strings.HasPrefix(g.first, tlsHandshake) {
 		return ""
 	}
 	return fmt.Sprintf("the server's cluster bus has a format of its own: its first message begins with %q, not %q",
@@ -62,7 +65,7 @@ func (c *candidate) busGreeting(ctx context.Context, options map[string]string) 
 	defer port.Release()
 	var hearing sync.WaitGroup
 	defer hearing.Wait()
-	ctx, cancel := context.WithTimeout(ctx, meetLimit)
+	ctx, cancel := context.WithTimeout(secure.With(ctx, secure.Of(c.target)), meetLimit)
 	defer cancel()
 	node, numbers := started.Nodes()[0], []int{port.Number, port.Bus()}
 	heard := make(chan greeting, len(numbers))

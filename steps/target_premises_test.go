@@ -9,8 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/secure"
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 )
 
 // habits are the ways in which a fake has another design than Redis. The zero value has none.
@@ -73,6 +76,9 @@ func TestChecksApplyWhereTheirPremiseHolds(t *testing.T) {
 			server: &fake{lie: sameEpochs,
 				habits: habits{without: []string{"SET-CONFIG-EPOCH", "FAILOVER"}, greeting: busSignature}},
 			verdicts: []string{"write/1 fail"}},
+		"a bus behind TLS": {
+			server: &fake{habits: habits{without: []string{"FAILOVER"}, greeting: "\x16\x03\x01\x01"}},
+			absent: []string{"elections"}, verdicts: []string{"suspects/1 unsupported"}},
 		"declared without epochs": {server: &fake{lie: sameEpochs}, declared: map[string]string{"epochs": "by design"},
 			absent: []string{"epochs"}, verdicts: []string{"epochs/1 unsupported"}},
 	} {
@@ -113,5 +119,22 @@ func TestOnlyAnotherKindOfFileIsForeign(t *testing.T) {
 		if reason := foreignNodesConf(text); (reason != "") != isForeign {
 			t.Errorf("%q: %q", text, reason)
 		}
+	}
+}
+
+func TestBusOfRedisIsRecognizedThroughTLS(t *testing.T) {
+	kit, err := secure.NewKit(secure.Means{TLS: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kit.Close()
+	server, err := catalog.Parse("reference", target.Env{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &candidate{target: kit.Target(server)}
+	g, err := c.busGreeting(target.Reaching(t.Context(), c.target), cluster.NodeOptions(time.Second))
+	if err != nil || !g.isOfRedis() {
+		t.Errorf("%q, %v", g.first, err)
 	}
 }
