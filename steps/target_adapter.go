@@ -32,8 +32,8 @@ func operationsOf(c target.Cluster) (all []string) {
 // adapterReplaces reports whether the target's adapter makes a change of the scenario for which Redis has a command.
 func (c *candidate) adapterReplaces(s *catalogue.Scenario, command string) bool {
 	for _, change := range plannedChanges {
-		if slices.Contains(change.commands, command) && slices.Contains(c.report.Operations, string(change.operation)) &&
-			slices.ContainsFunc(s.Steps, change.step.MatchString) {
+		isAdapted := slices.Contains(c.report.Operations, string(change.operation))
+		if isAdapted && slices.Contains(change.commands, command) && slices.ContainsFunc(s.Steps, change.step.MatchString) {
 			return true
 		}
 	}

@@ -79,7 +79,11 @@ func StartNode(ctx context.Context, spec string, destructive bool) (_ *Server, e
 				"allows this", s.Spec)
 	}
 	if !target.IsExisting(s.Cluster) && !servesKeys(s.Within(ctx), s.Addrs[0]) {
-		if err := serveAllSlots(s.Within(ctx), s.Addrs[0], target.IsGiven(s.Cluster)); err != nil {
+		prepare := serveAllSlots
+		if target.IsGiven(s.Cluster) {
+			prepare = awaitStateOK
+		}
+		if err := prepare(s.Within(ctx), s.Addrs[0]); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Spec, err)
 		}
 	}
@@ -177,14 +181,17 @@ func servesKeys(ctx context.Context, addr string) bool {
 	return Do(ctx, addr, "GET", "key:000000000000") == nil
 }
 
-// serveAllSlots assigns all slots to a single node unless it was given them, and waits until cluster_state is ok.
-func serveAllSlots(ctx context.Context, addr string, given bool) error {
-	const limit = 20 * time.Second // Redis waits 2 s after its start; the rest is for slow machines
-	if !given {
-		if err := Do(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
-			return err
-		}
+// serveAllSlots assigns all slots to a single node, and waits until cluster_state is ok.
+func serveAllSlots(ctx context.Context, addr string) error {
+	if err := Do(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
+		return err
 	}
+	return awaitStateOK(ctx, addr)
+}
+
+// awaitStateOK waits for a single node that has all slots.
+func awaitStateOK(ctx context.Context, addr string) error {
+	const limit = 20 * time.Second // Redis waits 2 s after its start; the rest is for slow machines
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	return Poll(ctx, func(ctx context.Context) error {

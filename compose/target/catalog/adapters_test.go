@@ -14,7 +14,7 @@ func TestWhoseAdapterItIs(t *testing.T) {
 		adapted  []string // nil: the flags are refused
 	}{
 		"the only target":   {Adapters{Adapter: "./a", Owners: []string{"redis-server"}}, []string{"redis-server"}},
-		"the only program":  {Adapters{Adapter: "./a", Owners: []string{"reference", mine, "redis-server"}}, []string{mine}},
+		"the only program":  {Adapters{Adapter: "./a", Owners: []string{mine, "redis-server"}}, []string{mine}},
 		"by name":           {Adapters{Adapter: "m=./a", Owners: []string{other, "m=" + mine}}, []string{mine}},
 		"a variable":        {Adapters{Form: "X=1 ./a", Owners: []string{"m=" + mine}}, []string{mine}},
 		"two programs":      {Adapters{Adapter: "./a", Owners: []string{mine, other}}, nil},

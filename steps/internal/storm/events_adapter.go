@@ -24,9 +24,13 @@ var adapterKinds = []*kind{
 // replacedBy has the kinds that change a cluster with Redis's commands, and the operations of an adapter that show that
 // the server has other ones.
 var replacedBy = map[string][]target.Operation{
-	"move": {target.Move}, "interrupted-move": {target.Move, target.Promote}, "primary-joins": {target.Move, target.Add},
-	"failover": {target.Promote}, "forced-failover": {target.Promote}, "replica-rejoins": {target.Add},
-	"replica-moves": {target.Promote},
+	"move":             {target.Move},
+	"interrupted-move": {target.Move, target.Promote},
+	"primary-joins":    {target.Move, target.Add},
+	"failover":         {target.Promote},
+	"forced-failover":  {target.Promote},
+	"replica-moves":    {target.Promote},
+	"replica-rejoins":  {target.Add},
 }
 
 // whyOperatedOtherwise says why a target cannot take the commands of a kind, or returns "".

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
@@ -189,7 +190,10 @@ func TestEveryOperationMeetsEveryDamageLast(t *testing.T) {
 func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
 	drawn := map[string]bool{}
-	for number := range 200 {
+	for number := range 240 {
+		if number == 200 {
+			can[adapts(target.Move)], can[adapts(target.Promote)] = true, true
+		}
 		text := func(seed uint64) string {
 			s := write(draw(seed, number, can, number%2 == 0, kinds), can)
 			for _, e := range slices.Concat(s.history.rounds...) {
@@ -204,6 +208,24 @@ func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	}
 	if len(drawn) != len(kinds) {
 		t.Errorf("of %d kinds of events, only these were drawn: %v", len(kinds), drawn)
+	}
+}
+
+func TestAdapterTakesThePlaceOfRedisCommands(t *testing.T) {
+	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
+	can[lacksMeet], can[adapts(target.Move)], can[canMoveAtOnce] = true, true, false
+	ofRedis := regexp.MustCompile(`"CLUSTER |is migrating|migrates|forget|meets|is promoted`)
+	moves := 0
+	for number := 1; number <= 300; number++ {
+		for _, l := range write(draw(1, number, can, false, kinds), can).lines {
+			if ofRedis.MatchString(l.text) {
+				t.Fatalf("history %d: %s", number, l.text)
+			}
+			moves += strings.Count(l.text, " are moved from ")
+		}
+	}
+	if moves == 0 {
+		t.Error("no history moves a slot")
 	}
 }
 
