@@ -33,7 +33,8 @@ func operationsOf(c target.Cluster) (all []string) {
 func (c *candidate) adapterReplaces(s *catalogue.Scenario, command string) bool {
 	for _, change := range plannedChanges {
 		isAdapted := slices.Contains(c.report.Operations, string(change.operation))
-		if isAdapted && slices.Contains(change.commands, command) && slices.ContainsFunc(s.Steps, change.step.MatchString) {
+		if isAdapted && slices.Contains(change.commands, command) &&
+			slices.ContainsFunc(s.Steps, change.step.MatchString) {
 			return true
 		}
 	}
