@@ -30,7 +30,8 @@ var (
 	outage      = regexp.MustCompile(`\b(is|are) (killed|stopped|paused|cut off)\b|\bare lost$|\bSHUTDOWN\b`)
 	promotion   = regexp.MustCompile(`\bCLUSTER FAILOVER\b|\bpromote|\bcontroller\b|\boperator\b`)
 	reaction    = regexp.MustCompile(`\blists? \S+\d as a primary\b|\bexactly one of .* is a primary\b` +
-		`|\bnames? \S+\d as the owner\b|\btake[sn]? over\b|\bcluster_state "fail"`)
+		`|\bnames? \S+\d as the owner\b|\btake[sn]? over\b|\bcluster_state "fail"` +
+		`|"MOVED \d+ <[A-Z]\d\.addr>"|"CLUSTERDOWN\b`)
 )
 
 // Premises returns the parts of Redis's design that the scenario's steps rest on, by the names of their abilities.
