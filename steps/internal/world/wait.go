@@ -39,10 +39,10 @@ func (w *World) Throughout(timeouts int, holds func() error) error {
 	allowed := time.Duration(timeouts) * w.NodeTimeout
 	for polls := 0; time.Since(began) < allowed; polls++ {
 		w.Checks = checks
-		err := holds()
+		err := w.whileWaiting(holds)
 		used := time.Since(began)
 		isLate := polls > 0 && used >= allowed && canChange(err)
-		if err != nil && !isLate {
+		if !isLate && w.tolerateWording(err) != nil {
 			return withTime(err, used, allowed)
 		}
 		select {
