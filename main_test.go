@@ -43,6 +43,7 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"storm", "--target", "reference", "--for", "0s"}, reports.ExitUsage},
 		{[]string{"storm", "--target", "reference", "--out", wrong + "/below/a/file"}, reports.ExitUsage},
 		{[]string{"storm", "--target", "addr:" + closedPort(t)}, reports.ExitUsage},
+		{[]string{"storm", "--destructive", "--target", "addr:" + closedPort(t)}, reports.ExitUsage},
 		{[]string{"storm", "--simulate", "--target", "redis-server"}, reports.ExitUsage},
 		{[]string{"storm", "--simulate", "--control"}, reports.ExitUsage},
 		{[]string{"storm", "--simulate", "--seeds", "1", "--out", t.TempDir()}, reports.ExitExpected},

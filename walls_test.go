@@ -65,7 +65,7 @@ func TestWalls(t *testing.T) {
 
 // stepsLayers lists the packages of steps/internal. Each may import only those after it.
 var stepsLayers = []string{"storm", "topic", "step", "invariant", "world", "workload", "cluster", "driver", "model",
-	"sample", "expect", "parse", "verdict", "record", "show"}
+	"monitor", "sample", "expect", "parse", "verdict", "record", "show"}
 
 // wallInSteps says why a package of steps/internal must not import another package, or returns "".
 func wallInSteps(path, imported string) string {
@@ -112,7 +112,7 @@ func isJudge(path string) bool {
 
 // isPure names the packages that decide what the reference does, and the harness's models of it.
 func isPure(path string) bool {
-	if within(path, "steps/internal/model") {
+	if within(path, "steps/internal/model") || path == "steps/internal/monitor" {
 		return true
 	}
 	shell := []string{"reference/server", "reference/cli", "reference/cmd", "reference/ports", "reference/oracle",

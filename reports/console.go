@@ -265,6 +265,7 @@ func (c *Console) explain(b *strings.Builder, r *Report, x Result) {
 	} else {
 		field("because", f.Message)
 	}
+	field("crash", f.Crash)
 	if f.Node != "" {
 		field("node", fmt.Sprintf("%s, %s into the scenario", f.Node, text.Duration(f.AtMillis)))
 	}

@@ -100,6 +100,7 @@ func (p *explanation) result(r *Report, t Target, x Result) {
 		} else {
 			p.field("because", f.Message)
 		}
+		p.field("crash", f.Crash)
 		p.field("seen",
 			strings.TrimSpace(text.After("on node ", f.Node)+" "+text.Duration(f.AtMillis)+" into the scenario"))
 	} else {

@@ -198,6 +198,7 @@ func evidence(x *Result) string {
 		line("expected", e)
 	}
 	line("got", f.Got+text.After(" in answer to ", f.Request))
+	line("crash", f.Crash)
 	line("node", f.Node)
 	line("at", text.Duration(f.AtMillis))
 	return b.String()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
@@ -37,6 +38,7 @@ type entry struct {
 	steps    map[string]int // pickle step id to its place in result.Steps
 	settled  int            // steps that godog has reported
 	failed   error          // what ended the scenario
+	crash    string         // of a node, as Cluster.Crash describes it
 	left     error          // what its cluster left behind
 	wire     []reports.Exchange
 	done     bool
@@ -76,6 +78,9 @@ func (l *ledger) endScenario(w *world.World, views []reports.NodeView, broken er
 	e := l.entries[w.Scenario.ID]
 	e.result.Checks, e.result.Waits, e.result.Nodes, e.result.Writes = w.Checks, w.Waits, views, w.Writes
 	e.result.Policies = w.Policies
+	if len(views) > 0 {
+		e.crash = w.Cluster.Crash()
+	}
 	e.wire, _ = w.Trace.Since(e.result.Started)
 	e.wire = e.wire[max(0, len(e.wire)-failureExchanges):]
 	e.result.Timeline = w.Timeline(e.result.Started)
@@ -172,6 +177,10 @@ func (l *ledger) close(e *entry) {
 		e.result.Verdict = reports.Inconclusive
 		e.result.Reason = "the cluster has failed, not the library: " + e.result.Reason
 	}
+	if e.crash != "" && e.result.Verdict == reports.Fail {
+		e.result.Failure.Crash = e.crash
+		e.result.Reason = text.FirstLine(e.crash) + "; " + e.result.Reason
+	}
 	l.profile.Excuse(&e.result)
 	if e.result.Verdict != reports.Fail {
 		e.result.Failure = nil
@@ -218,7 +227,7 @@ func (e *entry) evidence(step *reports.Step, err error) *reports.Failure {
 	f.AtMillis = time.Since(e.result.Started).Milliseconds()
 	var broken *verdict.Violation
 	if errors.As(err, &broken) {
-		f.Node = broken.Node
+		f.Node, f.Rule = broken.Node, broken.Rule
 	}
 	var seen *verdict.Failure
 	if errors.As(err, &seen) {

@@ -45,6 +45,7 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"tls":               checkedAtStart,
 		"bus-port":          checkedAtStart,
 		"append-only":       checkedAtStart,
+		"io-threads":        checkedAtStart,
 		"full-disk":         requires[target.DiskFiller]("fill a node's disk"),
 		"epochs":            checkedAsPremise,
 		"redis-bus":         checkedAsPremise,
@@ -76,7 +77,9 @@ func startupChecks() []startupCheck {
 		{topology: target.Topology{OwnDisks: true}, abilities: []string{"full-disk"}, try: tryFullDisk},
 		{topology: target.Topology{BusElsewhere: true}, abilities: []string{"bus-port"}},
 		{topology: target.Topology{Options: cluster.AppendOnly}, abilities: []string{"append-only"},
-			try: tryAppendOnly},
+			try: tryOption("appendonly", "yes", "append-only file")},
+		{topology: target.Topology{Options: cluster.IOThreads}, abilities: []string{"io-threads"},
+			try: tryOption("io-threads", "2", "such threads")},
 		{secured: true, abilities: []string{"tls"}},
 	}
 }
@@ -173,12 +176,15 @@ func configMissing(ctx context.Context, n target.Node) string {
 	return ""
 }
 
-func tryAppendOnly(ctx context.Context, n target.Node) error {
-	reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", "appendonly")
-	if value, known := reply.Get("appendonly"); err != nil || !known || value.Text != "yes" {
-		return errors.New("the node was started with appendonly yes, and has no append-only file")
+// tryOption returns a check that a node has an option that it was started with, and so the thing that this turns on.
+func tryOption(name, want, thing string) func(context.Context, target.Node) error {
+	return func(ctx context.Context, n target.Node) error {
+		reply, err := target.Ask(ctx, n.Addr(), "CONFIG", "GET", name)
+		if value, known := reply.Get(name); err != nil || !known || value.Text != want {
+			return fmt.Errorf("the node was started with %s %s, and has no %s", name, want, thing)
+		}
+		return nil
 	}
-	return nil
 }
 
 // tryFullDisk fills the disk of a node and frees it again. Other errors than a lack are left to the scenarios, which

@@ -22,6 +22,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/topic/info"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/keys"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/library"
+	"github.com/clusterspec/clusterspec/steps/internal/topic/lookout"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/migration"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/pubsub"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/puppets"
@@ -39,7 +40,7 @@ import (
 var topics = []func(*world.World) step.Topic{
 	setup.Steps, config.Steps, topology.Steps, info.Steps, client.Steps, traffic.Steps, library.Steps, pubsub.Steps,
 	keys.Steps, commands.Steps, random.Steps, migration.Steps, fault.Steps, puppets.Steps, replication.Steps,
-	security.Steps, tool.Steps, controller.Steps, audit.Steps, driven.Steps,
+	security.Steps, tool.Steps, controller.Steps, audit.Steps, lookout.Steps, driven.Steps,
 }
 
 // stepsFor returns the steps of all topics for a scenario, in all their wordings.

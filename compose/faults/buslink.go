@@ -3,7 +3,9 @@ package faults
 import (
 	"errors"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -95,9 +97,27 @@ func (p *Proxy) check(l *link, raw []byte, inward bool) (pass bool, due time.Tim
 	p.mutex.Lock()
 	p.knewBusLink = p.knewBusLink || from != "" && to != ""
 	drop, delay := p.rules.Frame(from, to, kind)
+	watchers := slices.Collect(maps.Keys(p.watchers))
 	p.mutex.Unlock()
 	if err == nil {
-		p.Log.Add(bus.Seen{At: now, From: from, To: to, Frame: frame, Dropped: drop})
+		seen := bus.Seen{At: now, From: from, To: to, Frame: frame, Dropped: drop}
+		p.Log.Add(seen)
+		for _, watch := range watchers {
+			(*watch)(seen)
+		}
 	}
 	return !drop, now.Add(delay)
+}
+
+// Watch calls watch with each frame before it is forwarded, until stop is called. Each link calls it from goroutines of
+// its own, and waits for it.
+func (p *Proxy) Watch(watch func(bus.Seen)) (stop func()) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.watchers[&watch] = true
+	return func() {
+		p.mutex.Lock()
+		defer p.mutex.Unlock()
+		delete(p.watchers, &watch)
+	}
 }

@@ -3,6 +3,7 @@ package faults
 import (
 	"net"
 	"sync"
+	"sync/atomic"
 )
 
 // link is a connection to a node through the proxy: both of its halves.
@@ -14,6 +15,8 @@ type link struct {
 	done       chan struct{}
 
 	isAnonymous bool // it has carried bytes that are not frames, and its dialer was not found; under the proxy's lock
+
+	sincePSYNC atomic.Int32 // the number of its requests, from PSYNC on
 
 	mutex sync.Mutex
 	who   string // the node that connected; "" for a client, and until the node has identified itself

@@ -50,6 +50,7 @@ type Proxy struct {
 	fronts   map[string]*front
 	links    map[*link]bool
 	migrates map[string]string // source of the last MIGRATE, by target node
+	watchers map[*func(bus.Seen)]bool
 	closed   bool
 
 	knewBusLink bool // both ends of a bus link have been known
@@ -70,7 +71,7 @@ type front struct {
 // New makes a proxy without nodes.
 func New() *Proxy {
 	return &Proxy{changed: make(chan struct{}), fronts: map[string]*front{}, links: map[*link]bool{},
-		migrates: map[string]string{}}
+		migrates: map[string]string{}, watchers: map[*func(bus.Seen)]bool{}}
 }
 
 // Secured makes a proxy for nodes that speak TLS. It terminates TLS on both sides, to be able to read the traffic;

@@ -11,6 +11,7 @@ import (
 type Rules struct {
 	cut     map[direction]bool
 	stalled map[direction]bool // only on client ports
+	syncs   map[string]int     // by node: the number of the request, from PSYNC on, at which a connection stalls
 	pieces  int                // maximum size of the pieces that streams are cut into; 0: unchanged
 	filters []Filter
 }
@@ -51,6 +52,22 @@ func (r *Rules) Still(a, b string) {
 		r.stalled = map[direction]bool{}
 	}
 	r.stalled[direction{a, b}], r.stalled[direction{b, a}] = true, true
+}
+
+// StallSync stalls each connection to a node at its PSYNC, or at the request that follows it. Other connections of the
+// same replica go on.
+func (r *Rules) StallSync(node string, after bool) {
+	if r.syncs == nil {
+		r.syncs = map[string]int{}
+	}
+	if r.syncs[node] = 1; after {
+		r.syncs[node]++
+	}
+}
+
+// holdsSync reports whether a connection to a node has to wait, given how many requests it has sent from PSYNC on.
+func (r *Rules) holdsSync(node string, requests int) bool {
+	return r.syncs[node] > 0 && requests >= r.syncs[node]
 }
 
 // Tear splits all traffic between nodes into pieces of a maximum size.

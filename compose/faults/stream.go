@@ -61,7 +61,9 @@ func (p *Proxy) end(l *link) {
 func (p *Proxy) await(l *link) bool {
 	for {
 		p.mutex.Lock()
-		held, changed := p.rules.Holds(l.peer(), l.at) || l.isStream && p.rules.HoldsStream(l.peer(), l.at), p.changed
+		held := p.rules.Holds(l.peer(), l.at) || l.isStream && p.rules.HoldsStream(l.peer(), l.at) ||
+			p.rules.holdsSync(l.at, int(l.sincePSYNC.Load()))
+		changed := p.changed
 		p.mutex.Unlock()
 		if !held {
 			return true
@@ -74,10 +76,14 @@ func (p *Proxy) await(l *link) bool {
 	}
 }
 
-// identify learns from a request which node sent it.
+// identify learns from a request which node sent it, and how far a replica has got.
 func (p *Proxy) identify(l *link, args []string) {
 	const named = 3
-	switch command := strings.ToUpper(args[0]); {
+	command := strings.ToUpper(args[0])
+	if command == "PSYNC" || l.sincePSYNC.Load() > 0 {
+		l.sincePSYNC.Add(1)
+	}
+	switch {
 	case command == "REPLCONF" && len(args) == named && strings.EqualFold(args[1], "listening-port"):
 		l.learn(p.nodeWithPort(args[2]))
 	case command == "MIGRATE" && len(args) == named:

@@ -110,6 +110,12 @@ type Restarter interface {
 	Restart(ctx context.Context) error
 }
 
+// Upgrader can start with the program and the command line of another node from now on. It reports whether that is
+// possible for this other node.
+type Upgrader interface {
+	UseProgramOf(other Node) bool
+}
+
 // EndedError means that a node ended while it started: it does not accept its files or its arguments.
 type EndedError struct {
 	What string // "process" or "container"

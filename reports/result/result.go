@@ -73,6 +73,10 @@ type Failure struct {
 	Node     string   `json:"node,omitempty"`
 	// Request is the request that Got replies to, if the step made several.
 	Request string `json:"request,omitempty"`
+	// Rule is the invariant that is broken, if that is the failure.
+	Rule string `json:"rule,omitempty"`
+	// Crash names a node that has crashed and the cause in its log, with the stack on further lines.
+	Crash string `json:"crash,omitempty"`
 	// AtMillis is the time since the scenario's start.
 	AtMillis int64 `json:"atMillis"`
 	// Exchanges are the last requests and replies before the failure, oldest first.

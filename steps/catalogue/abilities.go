@@ -27,6 +27,7 @@ var abilityMeanings = map[string]string{
 	"exporter":         "prometheus-redis-exporter is on the PATH of this machine",
 	"full-disk":        "each node can have a small disk of its own, which the suite fills",
 	"hexpire":          "HEXPIRE and the other commands for expiring hash fields, as in Redis 7.4 and Valkey 9",
+	"io-threads":       "nodes start with `io-threads 2`",
 	"key-counts":       "DBSIZE counts keys as they are written; a [premise](running.md#premises)",
 	"kill":             "nodes can be killed",
 	"log":              "the logs of nodes can be read",

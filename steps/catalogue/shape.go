@@ -31,6 +31,7 @@ type Demands struct {
 	BusElsewhere bool // the bus port is not the client port plus 10000
 	AppendOnly   bool // the nodes are started with an append-only file, and load it when they restart
 	TwoDatabases bool // the nodes are started with the databases 0 and 1
+	IOThreads    bool // the nodes are started with several threads for their connections
 	Managed      bool // no other scenario has left users, functions or options, for which a controller would refuse
 }
 
@@ -44,6 +45,7 @@ func demandsOf(needs []string) Demands {
 		BusElsewhere: slices.Contains(needs, "bus-port"),
 		AppendOnly:   slices.Contains(needs, "append-only"),
 		TwoDatabases: slices.Contains(needs, "two-databases"),
+		IOThreads:    slices.Contains(needs, "io-threads"),
 		Managed:      slices.Contains(needs, "controller"),
 	}
 }

@@ -80,8 +80,8 @@ func Storm(version string, simulator Simulator) *cobra.Command {
 	flags.IntVar(&f.run.nodeTimeoutMillis, "node-timeout", 0,
 		fmt.Sprintf("cluster-node-timeout in milliseconds, at least %d (default: as for run)", leastStormTimeout))
 	flags.StringVar(&f.run.out, "out", "reports/out/storm", "folder for the page and the findings")
-	flags.BoolVar(&f.run.destructive, "destructive", false,
-		"allow flushing, resetting and reconfiguring a running cluster (addr:)")
+	flags.Bool("destructive", false, "has no effect: a storm starts its own nodes")
+	_ = flags.MarkHidden("destructive") // scripts may pass it
 	flags.StringVar(&f.run.profile, "profile", "",
 		"use this version profile, such as redis-6.2, instead of the detected one")
 	f.run.adapters.Add(flags)
@@ -159,11 +159,8 @@ func (f *stormFlags) storm(cmd *cobra.Command) error {
 		return err
 	}
 	if on.targets[0].Kind() == "addr" {
-		if !f.run.destructive {
-			return &steps.UsageError{Reason: "a storm deletes all keys of a running cluster and forms it anew; " +
-				"--destructive allows that"}
-		}
-		f.Parallel = 1 // there is only one cluster
+		return &steps.UsageError{Reason: "a storm kills and restarts nodes, so it has to start them itself; the running " +
+			"cluster was not touched. Name the server's program or image, such as --target redis-server"}
 	}
 	output := &stormOutput{flags: f, console: cmd.OutOrStdout(), shown: time.Now()}
 	if err := output.prepare(); err != nil {
@@ -186,8 +183,8 @@ func (f *stormFlags) storm(cmd *cobra.Command) error {
 func (f *stormFlags) search(ctx context.Context, on namedTargets, output *stormOutput) (*storm.Summary, error) {
 	player, err := steps.NewPlayer(ctx, steps.Options{
 		Targets: on.targets, Names: on.names, Features: features.FS, Profile: f.run.profile, Seed: f.Seed,
-		Destructive: f.run.destructive, NodeTimeout: time.Duration(f.run.nodeTimeoutMillis) * time.Millisecond,
-		Suite: f.run.suite, Command: access.HideArgs(os.Args),
+		NodeTimeout: time.Duration(f.run.nodeTimeoutMillis) * time.Millisecond,
+		Suite:       f.run.suite, Command: access.HideArgs(os.Args),
 		AbsentPremises: f.run.known.declaration.AbsentPremises,
 	}, storm.Sample)
 	if err != nil {

@@ -6,8 +6,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
@@ -75,6 +78,7 @@ func (o *stormOutput) changed(s *storm.Summary, f *storm.Finding) {
 	var report bytes.Buffer // has the views and logs of the nodes, also of a failure that never repeats
 	o.err = cmp.Or(o.err, reports.WriteJSON(&report, played.Report))
 	o.write(filepath.Join(dir, reports.FileJSON), report.Bytes())
+	o.writeLogs(f)
 	if played.Recording != nil {
 		b := bundle.Bundle{Report: played.Report, Recording: played.Recording, Unwatched: "the history has no proxy"}
 		if len(played.Recording.Frames) > 0 {
@@ -82,8 +86,29 @@ func (o *stormOutput) changed(s *storm.Summary, f *storm.Finding) {
 		}
 		dir := filepath.Join(dir, "bundle")
 		o.err = cmp.Or(o.err, os.RemoveAll(dir), b.Write(dir)) // that of a larger history has more nodes
+		f.Bundle = path.Join(f.Name, "bundle", "README.md")
 	}
 	o.writeSummary(s)
+}
+
+// writeLogs writes the logs of a finding's last failure: whole if it was recorded, otherwise their ends.
+func (o *stormOutput) writeLogs(f *storm.Finding) {
+	logs := map[string]string{}
+	for _, n := range f.Played().Result().Nodes {
+		logs[n.Name] = n.Log
+	}
+	if recording := f.Played().Recording; recording != nil {
+		for _, n := range recording.Nodes {
+			logs[n.Name] = cmp.Or(n.Log, logs[n.Name])
+		}
+	}
+	f.Logs, o.err = nil, cmp.Or(o.err, os.RemoveAll(filepath.Join(o.flags.run.out, f.Name, "logs")))
+	for _, node := range slices.Sorted(maps.Keys(logs)) {
+		if file := path.Join(f.Name, "logs", node+".txt"); logs[node] != "" {
+			f.Logs = append(f.Logs, file)
+			o.write(filepath.Join(o.flags.run.out, file), []byte(logs[node]))
+		}
+	}
 }
 
 func (o *stormOutput) write(file string, content []byte) {

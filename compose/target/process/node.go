@@ -122,6 +122,19 @@ func (n *Node) Restart(ctx context.Context) error {
 	return n.start(ctx)
 }
 
+// UseProgramOf implements target.Upgrader, for programs that get their options in the same way.
+func (n *Node) UseProgramOf(other target.Node) bool {
+	o, ok := other.(*Node)
+	if !ok || o.command.takesOptions() != n.command.takesOptions() ||
+		o.command.uses["{conf}"] != n.command.uses["{conf}"] {
+		return false
+	}
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.command, n.program = o.command, o.program
+	return true
+}
+
 // Pause implements target.Pauser by SIGSTOP, and waits until the process has stopped.
 func (n *Node) Pause(ctx context.Context) error {
 	n.mutex.Lock()

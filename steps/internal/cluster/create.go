@@ -68,6 +68,9 @@ func (p *Pool) start(ctx context.Context, s catalogue.Shape) (target.Cluster, er
 	if s.AppendOnly {
 		topology.Options = MergeOptions(topology.Options, AppendOnly)
 	}
+	if s.IOThreads {
+		topology.Options = MergeOptions(topology.Options, IOThreads)
+	}
 	if s.TwoDatabases {
 		topology.Options["cluster-databases"] = "2"
 	}
@@ -219,3 +222,6 @@ func MergeOptions(options, others map[string]string) map[string]string {
 
 // AppendOnly is the option of nodes that need an append-only file.
 var AppendOnly = map[string]string{"appendonly": "yes"}
+
+// IOThreads is the option of nodes that need several threads for their connections.
+var IOThreads = map[string]string{"io-threads": "2"}

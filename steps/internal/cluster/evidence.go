@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/target"
@@ -25,8 +26,8 @@ func (c *Cluster) Evidence() []reports.NodeView {
 	return views
 }
 
-// logTail returns the end of the node's log, or "" if the target cannot read logs.
-func (m *Member) logTail() string {
+// log returns the node's log, or "" if the target cannot read logs.
+func (m *Member) log() string {
 	reader, ok := m.Node.(target.LogReader)
 	if !ok {
 		return ""
@@ -35,8 +36,23 @@ func (m *Member) logTail() string {
 	if err != nil {
 		return err.Error()
 	}
-	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
-	return strings.Join(lines[max(0, len(lines)-logLines):], "\n")
+	return text
+}
+
+// logTail returns the end of the node's log. The report of a crash is long and begins with its cause, so the lines
+// around that beginning are kept too.
+func (m *Member) logTail() string {
+	lines := strings.Split(strings.TrimRight(m.log(), "\n"), "\n")
+	tail := max(0, len(lines)-logLines)
+	crash := slices.IndexFunc(lines[:tail], reportsCrash)
+	if crash < 0 {
+		return strings.Join(lines[tail:], "\n")
+	}
+	from, to := max(0, crash-logLines/2), crash+2*logLines
+	if to >= tail {
+		return strings.Join(lines[from:], "\n")
+	}
+	return strings.Join(slices.Concat(lines[from:to], []string{"…"}, lines[tail:]), "\n")
 }
 
 // logTails returns the ends of all logs, for an error message.
@@ -52,27 +68,4 @@ func (c *Cluster) logTails() string {
 		text.WriteString("\nthe log of " + m.Name + " ends:\n" + strings.Join(tail[max(0, len(tail)-lines):], "\n"))
 	}
 	return text.String()
-}
-
-// crashMarkers appear in the log of a server that has crashed.
-var crashMarkers = []string{
-	"REDIS BUG REPORT", "VALKEY BUG REPORT", "ASSERTION FAILED", "Guru Meditation", "crashed by signal",
-	"\npanic: ", "\nfatal error: ", "runtime error: ", "AddressSanitizer", "WARNING: DATA RACE",
-	"Traceback (most recent",
-}
-
-// CrashIn returns the first line of a log that reports a crash, or "".
-func CrashIn(log string) string {
-	log = "\n" + log
-	first := len(log)
-	for _, words := range crashMarkers {
-		if i := strings.Index(log, words); i >= 0 {
-			first = min(first, i+1)
-		}
-	}
-	if first == len(log) {
-		return ""
-	}
-	line, _, _ := strings.Cut(log[strings.LastIndexByte(log[:first], '\n')+1:], "\n")
-	return line
 }

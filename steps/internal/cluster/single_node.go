@@ -89,7 +89,7 @@ func (c *Cluster) singleNodeConfig(ctx context.Context) string {
 // since servers under development are often slow to start.
 func (c *Cluster) restoreSingleNode(ctx context.Context) error {
 	m := c.Members[0]
-	if m.Down || c.Faults != nil || CrashIn(m.logTail()) != "" || c.singleNodeConfig(ctx) != c.formedConfig {
+	if m.Down || c.Faults != nil || CrashIn(m.log()) != nil || c.singleNodeConfig(ctx) != c.formedConfig {
 		return errors.New("the node has changed")
 	}
 	if left, err := m.Ask(ctx, "DBSIZE"); err == nil && left.Kind == wire.Integer && m.deleteUsedKeys(ctx) == nil &&

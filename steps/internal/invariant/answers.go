@@ -16,6 +16,8 @@ import (
 // This file compares a node's answers about its cluster: clients use one command and tools another, and all must agree.
 // Commands that a node does not have are left out.
 
+const ruleAnswers = "the answers of a node about its cluster agree with each other"
+
 // compareAnswers compares the answers of each running node.
 func compareAnswers(ctx context.Context, c *cluster.Cluster) error {
 	for _, m := range c.Running() {
@@ -179,7 +181,7 @@ func agreesWithShards(ctx context.Context, v *cluster.View) error {
 	return nil
 }
 
-// compareAnswers waits until the topology commands of each node agree with each other.
+// answersAgree waits until the topology commands of each node agree with each other.
 func answersAgree(w *world.World) error {
 	if w.Cluster.Shape.Nodes() == 1 {
 		return nil

@@ -2,6 +2,7 @@
 package invariant
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -12,18 +13,42 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
+// invariants has what must hold, and the function that checks it.
+var invariants = []struct {
+	rule  string
+	holds func(*world.World) error
+}{
+	{"no node crashes", NoCrash},
+	{"a node votes once in an epoch", noDoubleVote},
+	{"the nodes agree with each other and with their nodes.conf", nodesAgree},
+	{ruleAnswers, answersAgree},
+	{"epochs never decrease", epochsNeverDecrease},
+	{"no acknowledged write is lost", noLostWrites},
+	{"each key is on the owner of its slot, and the same on its replicas", dataAgrees},
+}
+
 // Check returns the first broken invariant.
 func Check(w *world.World) error {
 	if w.Cluster == nil {
 		return nil
 	}
-	for _, holds := range []func(*world.World) error{NoCrash, noDoubleVote, nodesAgree, answersAgree,
-		epochsNeverDecrease, noLostWrites, dataAgrees} {
-		if err := holds(w); err != nil {
-			return err
+	for _, i := range invariants {
+		if err := i.holds(w); err != nil {
+			return breaking(i.rule, err)
 		}
 	}
+	if w.Lookout != nil {
+		return w.Lookout.Review()
+	}
 	return nil
+}
+
+// breaking adds its rule to a violation.
+func breaking(rule string, err error) error {
+	if broken := (*verdict.Violation)(nil); errors.As(err, &broken) {
+		broken.Rule = rule
+	}
+	return err
 }
 
 // NoCrash checks that no node has logged a crash.
@@ -37,8 +62,8 @@ func NoCrash(w *world.World) error {
 		if err != nil {
 			return fmt.Errorf("reading the log of node %s: %w", m.Name, err)
 		}
-		if line := cluster.CrashIn(strings.TrimPrefix(text, m.ExcusedLog)); line != "" {
-			return verdict.Violated(m.Name, "node %s logged %q", m.Name, strings.TrimSpace(line))
+		if crash := cluster.CrashIn(strings.TrimPrefix(text, m.ExcusedLog)); crash != nil {
+			return verdict.Violated(m.Name, "node %s logged %q", m.Name, crash.Cause)
 		}
 	}
 	return nil

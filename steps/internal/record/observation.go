@@ -20,6 +20,7 @@ const (
 	RestartAfterMove  State = "restart of a primary that has got a slot"
 	ReplicaMoved      State = "replica in another shard"
 	SlotMoved         State = "slot moved under load"
+	KilledAtMoment    State = "kill at an observed moment"
 	Asked             State = "client redirected by ASK"
 	ClusterDown       State = "client refused by CLUSTERDOWN"
 	UnknownOutcome    State = "write with an unknown outcome"
@@ -29,7 +30,7 @@ const (
 // States returns all states, in the order in which reports list them.
 func States() []State {
 	return []State{AutomaticFailover, PlannedFailover, ForcedFailover, OpenSlotFailover, TwoClaims, PrimaryRestarted,
-		RestartAfterMove, ReplicaMoved, SlotMoved, Asked, ClusterDown, UnknownOutcome, AllowedLoss}
+		RestartAfterMove, ReplicaMoved, SlotMoved, KilledAtMoment, Asked, ClusterDown, UnknownOutcome, AllowedLoss}
 }
 
 // Observation is a state that the cluster of a scenario has reached.

@@ -20,7 +20,7 @@ type Player interface {
 
 // Sample is a feature that needs what histories need, for examining a target.
 const Sample = `Feature: What a storm needs
-  @needs:append-only @needs:pause
+  @needs:append-only @needs:pause @needs:io-threads @needs:tls @needs:nodes-conf @needs:debug
   Scenario: A cluster with replicas
     Given a cluster of 3 primaries with 1 replica each
     Then every node reports cluster_state "ok"
@@ -45,13 +45,20 @@ const (
 	canMoveAtOnce = "atomic-moves"
 	canSelect     = "two-databases"
 	canElect      = "elections"
+	canReadBus    = "redis-bus"
+	canReadConf   = "nodes-conf"
+	canDebug      = "debug"
+	canThread     = "io-threads"
+	canSecure     = "tls"
 )
 
 // Abilities that no tag names. Options are abilities too, by their text.
 const (
-	canImport = "CLUSTER MIGRATION IMPORT"
-	canExpire = "absolute expiry times"
-	canScript = "scripts"
+	canImport      = "CLUSTER MIGRATION IMPORT"
+	canExpire      = "absolute expiry times"
+	canScript      = "scripts"
+	canPauseWrites = "CLIENT PAUSE WRITE"
+	canUpgrade     = "a program that another can replace, as in mix:OLD+NEW"
 	// The reference refuses this.
 	canMoveDatabases = "atomic moves with keys in two databases"
 )
@@ -80,17 +87,23 @@ func probes(isMix bool) map[string]string {
 		return steps
 	}
 	all := map[string]string{
-		canImport:     scenario("", answers("CLUSTER MIGRATION STATUS ALL", "array []")...),
-		canMoveAtOnce: scenario("", answers("CLUSTER GETSLOTMIGRATIONS", "array []")...),
-		canSelect:     scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
-		canScript:     scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
+		canImport:      scenario("", answers("CLUSTER MIGRATION STATUS ALL", "array []")...),
+		canMoveAtOnce:  scenario("", answers("CLUSTER GETSLOTMIGRATIONS", "array []")...),
+		canSelect:      scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
+		canPauseWrites: scenario("", answers("CLIENT PAUSE 1 WRITE", `simple "OK"`)...),
+		canScript:      scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
 		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
 		// Other servers keep whole seconds only.
 		canExpire: scenario("@since:7.0", `"SET hello 1 PXAT 4102444800123" sent to node A gives simple "OK"`,
 			`"PEXPIRETIME hello" sent to node A gives integer 4102444800123`),
 	}
-	for _, o := range slices.Concat(options, appendOptions, []option{saveOption, syncOption, slowOption}) {
+	for _, o := range slices.Concat(options, appendOptions,
+		[]option{saveOption, syncOption, slowOption, patientOption, noElections}) {
 		all[o.String()] = scenario("", o.step("every node"))
+	}
+	if isMix {
+		all[canUpgrade] = scenario("@needs:"+canRestart, "node A1 is restarted with the program of node B",
+			`"PING" sent to node A1 gives simple "PONG"`)
 	}
 	cluster = "a cluster of 3 primaries"
 	all[canMoveDatabases] = scenario("@needs:"+canSelect+" @needs:"+canMoveAtOnce,
@@ -98,20 +111,31 @@ func probes(isMix bool) map[string]string {
 	return all
 }
 
+// probesPerHistory is how many probes with one node take the room of a history.
+const probesPerHistory = 6
+
 // examine finds out what the target can do.
 func (s *search) examine(ctx context.Context) abilities {
 	can := abilities{}
 	for _, name := range []string{canKill, canStop, canRestart, canPause, canWipe, canProxy, canAppend, canConfigure,
-		canControl, canElect} {
+		canControl, canElect, canReadBus, canReadConf, canDebug, canThread, canSecure} {
 		can[name] = s.player.Lacks(name) == ""
 	}
 	s.examineAdapter(can)
 	var names, features []string
-	for name, feature := range probes(s.player.Target().Kind == "mix") {
+	isMix := s.player.Target().Kind == "mix"
+	room := cap(s.places)
+	if !isMix {
+		room *= probesPerHistory
+	}
+	places := make(chan struct{}, room)
+	for name, feature := range probes(isMix) {
 		names, features = append(names, name), append(features, feature)
 	}
 	for i, passed := range atOnce(features, func(feature string) bool {
-		played, err := s.playFeature(ctx, feature, false)
+		places <- struct{}{}
+		defer func() { <-places }()
+		played, err := s.player.Play(ctx, feature, false)
 		return err == nil && played.Result().Verdict == reports.Pass
 	}) {
 		can[names[i]] = passed

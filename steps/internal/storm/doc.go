@@ -3,7 +3,7 @@
 //
 //	abilities.go   what the target can do
 //	history.go     a history, and how one is drawn
-//	events.go      the kinds of events; events_*.go have their steps
+//	events.go      the kinds of events; events_*.go have more kinds, and the steps
 //	script.go      turns a history into a scenario
 //	outcome.go     what a run of that scenario means, and the cause of a failure
 //	search.go      runs histories, and confirms failures; shrink.go makes them small

@@ -12,9 +12,11 @@ type kind struct {
 	class      class
 	weight     int // how often it is drawn, compared with others
 	twoShards  bool
+	primaries  int      // the least number
 	replicas   int      // the least number that each primary must have
 	needs      []string // abilities
 	by         actor
+	spares     work // that it gives its shards no reason for
 	write      func(s *script, e event)
 }
 
@@ -26,6 +28,15 @@ const (
 	operator
 	controller
 	adapter
+)
+
+// work is what a cluster must not do without a reason.
+type work int
+
+const (
+	elections work = 1 << iota
+	fullSyncs
+	everything = elections | fullSyncs
 )
 
 // class says what else may happen during an event without taking away what the event demands.
@@ -57,53 +68,53 @@ var kinds = append([]*kind{
 		class: outage, weight: 3, needs: []string{canRestart, saveOption.String()}, write: (*script).primaryRestarts},
 	allRestart,
 	{name: "replica-fails", does: "a replica is killed or stopped", class: harmless, weight: 1, replicas: 1,
-		needs: []string{canKill, canRestart}, write: (*script).replicaFails},
+		needs: []string{canKill, canRestart}, spares: elections, write: (*script).replicaFails},
 	{name: "replica-lags", does: "a replica is paused or cut off, or its replication stalls", class: delay, weight: 1,
-		replicas: 1, needs: []string{canPause}, write: (*script).replicaLags},
+		replicas: 1, needs: []string{canPause}, spares: elections, write: (*script).replicaLags},
 	{name: "replicas-fail", does: "all replicas of a primary are killed, so that another may migrate to it",
 		class: whole, weight: 1, replicas: 2, needs: []string{canKill, canRestart}, write: (*script).replicasFail},
 	{name: "replica-rejoins", does: "a replica loses its disk or is reset, is forgotten, and joins as a new node",
 		class: whole, weight: 1, replicas: 1, write: (*script).replicaRejoins},
 	{name: "replica-moves", does: "a replica follows the primary of another shard", class: delay, weight: 1,
-		twoShards: true, replicas: 1, write: (*script).replicaMoves},
+		twoShards: true, replicas: 1, spares: elections, write: (*script).replicaMoves},
 	{name: "snapshot", does: "a node saves a snapshot or rewrites its append-only file", class: harmless, weight: 1,
-		write: (*script).snapshot},
+		spares: everything, write: (*script).snapshot},
 	{name: "links-break", does: "the links between a primary and its replica break", class: delay, weight: 1,
-		replicas: 1, needs: []string{canProxy}, write: (*script).linksBreak},
+		replicas: 1, needs: []string{canProxy}, spares: everything, write: (*script).linksBreak},
 	{name: "slow-links", does: "the bus messages of a primary are late", class: delay, weight: 1,
-		needs: []string{canProxy}, write: (*script).slowLinks},
+		needs: []string{canProxy}, spares: everything, write: (*script).slowLinks},
 	{name: "partition", does: "a shard is cut off, or two primaries from each other, one way or both", class: standoff,
 		weight: 1, twoShards: true, needs: []string{canProxy}, write: (*script).partition},
 	{name: "failover", does: "CLUSTER FAILOVER, also to a replica that lags", class: delay, weight: 3, replicas: 1,
-		by: operator, write: (*script).failover},
+		by: operator, spares: fullSyncs, write: (*script).failover},
 	{name: "forced-failover", does: "CLUSTER FAILOVER FORCE or TAKEOVER", class: outage, weight: 2, replicas: 1,
 		by: operator, write: (*script).forcedFailover},
 	{name: "move", does: "slots move key by key", class: move, weight: 3, twoShards: true, by: operator,
-		write: (*script).move},
+		spares: everything, write: (*script).move},
 	{name: "interrupted-move", does: "an end of a move is killed or fails over when a third of the keys have moved",
 		class: move, weight: 2, twoShards: true, replicas: 1, by: operator, write: (*script).interruptedMove},
 	{name: "primary-joins", does: "a new primary joins, gets a slot, gives it back and leaves", class: whole,
 		weight: 1, twoShards: true, replicas: 1, by: operator, write: (*script).primaryJoins},
 	{name: "atomic-move", does: "slots move atomically, in each way that the server has", class: move, weight: 4,
-		twoShards: true, needs: []string{canMoveAtOnce}, by: operator, write: (*script).atomicMove},
+		twoShards: true, needs: []string{canMoveAtOnce}, by: operator, spares: everything, write: (*script).atomicMove},
 	{name: "aborted-atomic-move", does: "a slow atomic move is cancelled, or loses its target", class: move,
 		weight: 1, twoShards: true, needs: []string{canMoveAtOnce, slowOption.String()}, by: operator,
 		write: (*script).abortedAtomicMove},
 	{name: "managed-failover", does: "the controller makes a replica the primary", class: move, weight: 4,
-		replicas: 1, by: controller, write: (*script).managedFailover},
+		replicas: 1, by: controller, spares: fullSyncs, write: (*script).managedFailover},
 	{name: "managed-move", does: "the controller moves slots, and may be killed meanwhile", class: move, weight: 6,
-		twoShards: true, by: controller, write: (*script).managedMove},
+		twoShards: true, by: controller, spares: everything, write: (*script).managedMove},
 	{name: "interrupted-managed-move", does: "an end of the controller's move is killed while a slot is open",
 		class: move, weight: 6, twoShards: true, replicas: 1, needs: []string{canKill, canRestart, canElect},
 		by: controller, write: (*script).interruptedManagedMove},
-}, slices.Concat(damagedKinds(), adapterKinds)...)
+}, slices.Concat(electionKinds, momentKinds, adminKinds, damagedKinds(), adapterKinds)...)
 
 func (k *kind) isPossible(h *history, can abilities) bool {
 	if h.twoDatabases && slices.Contains(k.needs, canMoveAtOnce) && !can[canMoveDatabases] {
 		return false
 	}
-	return h.replicas >= k.replicas && can.all(k.needs...) && k.whyOperatedOtherwise(can) == "" &&
-		(k.by == anybody || (k.by == controller) == (h.controllers > 0))
+	return h.primaries >= k.primaries && h.replicas >= k.replicas && can.all(k.needs...) &&
+		k.whyOperatedOtherwise(can) == "" && (k.by == anybody || (k.by == controller) == (h.controllers > 0))
 }
 
 // Kinds returns the name of each kind of event, and what happens in it.

@@ -31,6 +31,17 @@ var replacedBy = map[string][]target.Operation{
 	"forced-failover":  {target.Promote},
 	"replica-moves":    {target.Promote},
 	"replica-rejoins":  {target.Add},
+
+	"overtaken-election":   {target.Promote},
+	"stale-replica":        {target.Promote},
+	"failovers":            {target.Promote},
+	"interrupted-failover": {target.Promote},
+	"minority-suspects":    {target.Add},
+	"interrupted-join":     {target.Add, target.Promote},
+	"blank-replica":        {target.Add, target.Promote},
+	"interrupted-handover": {target.Move},
+	"slot-seized":          {target.Move},
+	"idle-commands":        {target.Move, target.Promote, target.Add},
 }
 
 // whyOperatedOtherwise says why a target cannot take the commands of a kind, or returns "".

@@ -27,6 +27,7 @@ func (s *script) way(e event, ways ...string) string {
 // fail makes a node fail until the end of the round.
 func (s *script) fail(node, way string) {
 	s.need(wayNeeds[way])
+	s.round.disturbsBus = s.round.disturbsBus || way == unheard || way == cutOff
 	if way == unheard {
 		s.cut("all frames from node %s to every node are lost", node)
 		return
@@ -60,6 +61,7 @@ func (s *script) demandFailover(shard int, successor string) {
 	} else {
 		s.demand("node %s lists %s as a primary", s.witness(), successor)
 	}
+	s.because(ruleTakesOver)
 	s.primary[shard] = successor
 }
 
@@ -72,7 +74,7 @@ func (s *script) primaryFails(e event) {
 		if way == cutOff {
 			s.demand(`node %s reports cluster_state "fail"`, primary)
 		}
-		s.demandFailover(e.shard, replica)
+		s.demandTimelyFailover(e.shard, replica)
 		s.demand("every audited client is served")
 	})
 }
@@ -137,7 +139,13 @@ func (s *script) replicasFail(e event) {
 }
 
 func (s *script) replicaRejoins(e event) {
-	primary, replica := s.primary[e.shard], s.replica(e)
+	s.forgetAndReset(e)
+	s.do("node %s meets node %s", s.replica(e), s.primary[e.shard])
+}
+
+// forgetAndReset makes the replica of an event a new node.
+func (s *script) forgetAndReset(e event) {
+	replica := s.replica(e)
 	if s.can.all(canKill, canWipe, canRestart) && s.maybe(e, "empty disk") {
 		s.need(canKill, canWipe, canRestart)
 		s.do("node %s is killed", replica)
@@ -148,7 +156,6 @@ func (s *script) replicaRejoins(e event) {
 		s.do("the other nodes forget node %s", replica)
 		s.do(`"CLUSTER RESET HARD" sent to node %s gives simple "OK"`, replica)
 	}
-	s.do("node %s meets node %s", replica, primary)
 }
 
 func (s *script) replicaMoves(e event) {
@@ -174,6 +181,7 @@ func (s *script) linksBreak(e event) {
 }
 
 func (s *script) slowLinks(e event) {
+	s.round.disturbsBus = true
 	s.cut("all frames from node %s to every node take a quarter of a node timeout longer", s.primary[e.shard])
 	s.last(1)
 }

@@ -14,6 +14,8 @@ type history struct {
 	primaries, replicas int
 	appendOnly          bool
 	twoDatabases        bool
+	threads, secured    bool // nodes start with I/O threads, and with TLS and a password
+	watched             bool // there is a proxy for the lookout, even if no event needs one
 	options             []option
 	controllers         int
 	slots, keys         int // of the load: slots of each shard, and keys of each slot
@@ -47,25 +49,35 @@ func (o option) step(who string) string {
 
 var (
 	options = []option{
-		{"repl-backlog-size", "16384"}, {"repl-diskless-sync", "no"}, {"repl-diskless-load", "swapdb"},
+		smallBacklog, {"repl-diskless-sync", "no"}, {"repl-diskless-load", "swapdb"},
 		{"cluster-allow-replica-migration", "no"}, {"cluster-require-full-coverage", "no"},
 		{"cluster-allow-reads-when-down", "yes"}, {"maxmemory", "268435456"}, {"lazyfree-lazy-user-del", "yes"},
+		slowClock, {"hz", "100"}, channelOptions[0], {"repl-rdb-channel", "no"},
+		{"repl-ping-replica-period", "1"}, {"cluster-announce-hostname", "localhost"},
+		{"cluster-announce-human-nodename", "storm"}, {"cluster-slot-stats-enabled", "yes"},
+		{"cluster-allow-pubsubshard-when-down", "no"}, {"cluster-link-sendbuf-limit", "1048576"},
 	}
-	appendOptions = []option{{"aof-use-rdb-preamble", "no"}, {"auto-aof-rewrite-min-size", "4096"}}
+	smallBacklog = option{"repl-backlog-size", "16384"}
+	slowClock    = option{"hz", "1"}
+	// With these, a replica gets its snapshot on a second connection: in Valkey, and in Redis.
+	channelOptions = []option{{"dual-channel-replication-enabled", "yes"}, {"repl-rdb-channel", "yes"}}
+	appendOptions  = []option{{"aof-use-rdb-preamble", "no"}, {"auto-aof-rewrite-min-size", "4096"}}
 	// Events set these themselves.
-	saveOption = option{"save", "3600 1"}
-	syncOption = option{"appendfsync", "always"}
-	slowOption = option{"rdb-key-save-delay", "500000"}
+	saveOption    = option{"save", "3600 1"}
+	syncOption    = option{"appendfsync", "always"}
+	patientOption = option{"cluster-node-timeout", "15000"}
+	slowOption    = option{"rdb-key-save-delay", "500000"}
 )
 
 // shapes has the numbers of primaries and of their replicas, each as often as it is to be drawn.
-var shapes = [][2]int{{3, 0}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 2}, {3, 2}, {4, 1}, {5, 1}}
+var shapes = [][2]int{{3, 0}, {3, 0}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1},
+	{3, 1}, {3, 2}, {3, 2}, {3, 2}, {3, 2}, {4, 1}, {4, 1}, {5, 1}, {5, 1}, {7, 1}, {12, 1}}
 
 const (
 	mostRounds    = 5
 	mostAtOnce    = 3 // events in a round
 	mostKindsOn   = 4 // in a history: a few kinds meet each other more often than many would
-	optionOneIn   = 6
+	optionOneIn   = 8
 	slotsPerShard = 2
 	keysPerSlot   = 8
 )
@@ -89,7 +101,10 @@ func drawCluster(r *rand.Rand, can abilities, control bool) history {
 	shape := shapes[r.IntN(len(shapes))]
 	h := history{primaries: shape[0], replicas: shape[1], slots: slotsPerShard, keys: keysPerSlot,
 		appendOnly: r.IntN(2) == 0 && can[canAppend], expiries: r.IntN(4) > 0 && can[canExpire],
-		scripts: r.IntN(3) == 0 && can[canScript], twoDatabases: r.IntN(4) == 0 && can[canSelect]}
+		scripts: r.IntN(3) == 0 && can[canScript], twoDatabases: r.IntN(4) == 0 && can[canSelect],
+		threads: r.IntN(optionOneIn) == 0 && can[canThread],
+		secured: r.IntN(optionOneIn) == 0 && can[canSecure] && !control,
+		watched: r.IntN(4) > 0 && can.all(canProxy, canReadBus)}
 	for _, o := range slices.Concat(options, appendOptions) {
 		if r.IntN(optionOneIn) == 0 && can[o.String()] && (h.appendOnly || slices.Contains(options, o)) {
 			h.options = append(h.options, o)

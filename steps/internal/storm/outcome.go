@@ -3,11 +3,11 @@ package storm
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
+	"github.com/clusterspec/clusterspec/steps/internal/monitor"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
 
@@ -20,9 +20,11 @@ type outcome struct {
 	reason  string
 
 	// The rest is set for a failure.
+	rule    string // that is broken
 	cause   string // the same for failures that differ only in names and numbers
 	round   int    // in which it failed
 	crashed bool
+	stack   []string // of the crash
 	// timeless says that no slowness of this machine explains it.
 	timeless bool
 }
@@ -51,26 +53,34 @@ func judge(s *script, played *record.Played) *outcome {
 		o.round = max(1, s.lines[at].round)
 	}
 	for _, node := range result.Nodes {
-		if line := cluster.CrashIn(node.Log); line != "" && o.verdict != reports.NotRun {
-			o.verdict, o.crashed, o.timeless, o.cause = reports.Fail, true, true, "a node crashes"
-			o.reason = "node " + node.Name + " crashed: " + strings.TrimSpace(line)
+		if crash := cluster.CrashIn(node.Log); crash != nil && o.verdict != reports.NotRun {
+			o.verdict, o.crashed, o.timeless, o.rule = reports.Fail, true, true, "no node crashes"
+			o.cause, o.stack = "a node crashes: "+generalized(crash.Cause), crash.Stack
+			o.reason = "node " + node.Name + " crashed: " + crash.Cause
 			return o
 		}
 	}
 	if o.verdict != reports.Fail {
 		return o
 	}
-	expected := text.FirstLine(result.Reason) // of an invariant, or of a cluster that does not form
+	if f := result.Failure; f != nil && f.Rule != "" { // it is broken, whichever step has waited meanwhile
+		o.rule, o.cause, o.timeless = f.Rule, generalized(text.FirstLine(result.Reason)), monitor.IsRule(f.Rule)
+		return o
+	}
+	expected := text.FirstLine(result.Reason) // of a cluster that does not form
 	if result.Failure != nil && len(result.Failure.Expected) > 0 {
 		expected = result.Failure.Expected[0]
 	}
 	o.cause, o.timeless = generalized(expected), wrongData.MatchString(expected)
-	if at < 0 {
+	if o.rule = "expected " + expected; at < 0 {
 		return o
 	}
 	l := s.lines[at]
-	if l.role != demand {
-		o.cause = generalized(l.text) + ": " + o.cause
+	switch {
+	case l.rule != "":
+		o.rule, o.cause = l.rule, generalized(l.rule)
+	case l.role != demand:
+		o.rule, o.cause = l.text, generalized(l.text)+": "+o.cause
 	}
 	if e := s.round.events; l.round == s.rounds && len(e) > 0 && e[0].kind.class == final {
 		o.cause = e[0].kind.name + ": " + o.cause // each operation has faults of its own
@@ -99,7 +109,7 @@ func generalized(message string) string {
 	return text.OneLine(particulars.ReplaceAllString(message, "…"), longest)
 }
 
-// knownFaults has the reasons by which a storm shows faults of released servers, each with the scenario for which
+// knownFaults has the rules and reasons by which a storm shows faults of released servers, each with the scenario for which
 // features/profiles.yaml lists the fault, and what else the history must have needed.
 var knownFaults = []struct {
 	reason   *regexp.Regexp
@@ -107,11 +117,13 @@ var knownFaults = []struct {
 	needs    []string
 }{
 	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
+	{regexp.MustCompile(`^a primary without slots has no say|^a node is declared failed only`), "failure/detection/7", nil},
+	{regexp.MustCompile(`crashed: .*(isPausedActions|areClientsPaused)`), "bus/dirty/3", nil},
 	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7", nil},
 	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},
 	{regexp.MustCompile(`same roles and slots on every node, got \w+ as a primary with slots .* as a primary with slots`),
 		"bus/claims/20", []string{canRestart}},
-	{regexp.MustCompile(`^an audit finds .*: expected (every acknowledged write|no value|no write|both writes)`),
+	{regexp.MustCompile(`(?m)^an audit finds .*: expected (every acknowledged write|no value|no write|both writes)`),
 		"atomic/changes/7", []string{canSelect, canMoveAtOnce}},
 }
 
@@ -119,7 +131,7 @@ var knownFaults = []struct {
 func knownFault(p Player, o *outcome) *Known {
 	for _, known := range knownFaults {
 		fault, lacks := p.KnownFault(known.scenario), func(n string) bool { return !slices.Contains(o.script.needs, n) }
-		if fault != nil && known.reason.MatchString(o.reason) && !slices.ContainsFunc(known.needs, lacks) {
+		if fault != nil && known.reason.MatchString(o.rule+"\n"+o.reason) && !slices.ContainsFunc(known.needs, lacks) {
 			return &Known{Fault: fault.Reason, Source: fault.Link, Scenario: known.scenario}
 		}
 	}

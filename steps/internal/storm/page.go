@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
+	"path"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/frame"
@@ -18,6 +19,7 @@ var (
 	styleText string
 
 	pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
+		"base":      path.Base,
 		"times":     text.Times,
 		"seconds":   text.Duration,
 		"histories": histories,

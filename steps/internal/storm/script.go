@@ -26,7 +26,8 @@ const (
 type line struct {
 	role  role
 	text  string
-	round int // from 1; 0 before the first
+	rule  string // that a failure breaks; "": what the step expects says it
+	round int    // from 1; 0 before the first
 }
 
 // script is the scenario of a history. While it is written, it follows the roles and slots that the nodes should have.
@@ -37,21 +38,26 @@ type script struct {
 	needs   []string
 	details []string // that events have turned on
 
-	rounds   int // that are written
-	round    roundScript
-	primary  []string // of each shard
-	owner    []int    // for each shard, the one that has its slots of the load now
-	doubtful map[int]bool
+	rounds    int // that are written
+	round     roundScript
+	primary   []string // of each shard
+	owner     []int    // for each shard, the one that has its slots of the load now
+	doubtful  map[int]bool
+	isSlow    bool // a node has had slowClock
+	mayResync bool // a node has had smallBacklog
 }
 
 // roundScript has the steps of a round that come after its events have begun.
 type roundScript struct {
-	events    []event
-	demands   []func()
-	lasts     int // node timeouts
-	isCut     bool
-	undo      []string
-	recovered []func()
+	events      []event
+	demands     []func()
+	lasts       int   // node timeouts
+	extra       int   // node timeouts of patience
+	failing     []int // shards whose primaries fail, besides those of the events
+	isCut       bool
+	disturbsBus bool
+	undo        []string
+	recovered   []func()
 }
 
 // write returns the script of a history.
@@ -66,15 +72,15 @@ func write(h history, can abilities) *script {
 	}
 	s.add(setup, "a cluster of %d primaries%s", h.primaries,
 		[]string{"", " with 1 replica each", " with 2 replicas each"}[h.replicas])
-	if h.appendOnly {
-		s.need(canAppend)
-	}
-	if h.twoDatabases {
-		s.need(canSelect)
+	for ability, isNeeded := range map[string]bool{canAppend: h.appendOnly, canSelect: h.twoDatabases,
+		canThread: h.threads, canSecure: h.secured, canProxy: h.watched} {
+		if isNeeded {
+			s.need(ability)
+		}
 	}
 	for _, o := range h.options {
-		s.need(canConfigure)
-		s.add(setup, "%s", o.step("every node"))
+		s.set(o, "every node")
+		s.lines[len(s.lines)-1].role = setup
 	}
 	if h.controllers > 0 {
 		s.need(canControl)
@@ -83,6 +89,7 @@ func write(h history, can abilities) *script {
 	}
 	s.add(setup, "audited clients write to %s in each of the slots %s%s", text.Plural(h.keys, "key"), list(slots),
 		h.with())
+	s.add(setup, "a lookout watches every node")
 	for _, round := range h.rounds {
 		s.writeRound(h.compatible(round, can))
 	}
@@ -137,7 +144,36 @@ func (s *script) endRound() {
 	for _, write := range s.round.recovered {
 		write()
 	}
+	s.demandNoNeedlessWork()
 	s.add(demand, "an audit finds every write, except those that the protocol allows to be lost")
+}
+
+// demandNoNeedlessWork looks at the shards that the events of the round give no reason for an election, or for a full
+// synchronization.
+func (s *script) demandNoNeedlessWork() {
+	calm := map[work][]string{}
+	for shard := range s.primaries {
+		spared := everything
+		for _, e := range s.round.events {
+			if e.kind.class == standoff || e.kind.class == whole || slices.Contains(e.shards(), shard) {
+				spared &= e.kind.spares
+			}
+		}
+		if s.mayResync {
+			spared &^= fullSyncs
+		}
+		for _, w := range []work{elections, fullSyncs} {
+			if spared&w != 0 && s.replicas > 0 && s.can[canElect] {
+				calm[w] = append(calm[w], s.nodesOf(shard)...)
+			}
+		}
+	}
+	if nodes := calm[elections]; len(nodes) > 0 {
+		s.add(demand, "%s have held no election since the last audit", named(nodes))
+	}
+	if nodes := calm[fullSyncs]; len(nodes) > 0 {
+		s.add(demand, "%s have served no full synchronization since the last audit", named(nodes))
+	}
 }
 
 // feature returns the text of the file. about describes it, line by line.
@@ -204,8 +240,13 @@ func (s *script) do(format string, args ...any) { s.add(action, format, args...)
 
 // demand adds a statement that has to become true.
 func (s *script) demand(format string, args ...any) {
-	s.add(demand, "within %d node timeouts %s", patience, fmt.Sprintf(format, args...))
+	statement := fmt.Sprintf(format, args...)
+	s.add(demand, "within %d node timeouts %s", patience+s.round.extra, statement)
+	s.because(statement)
 }
+
+// because names the rule of the last step.
+func (s *script) because(rule string) { s.lines[len(s.lines)-1].rule = rule }
 
 // await adds a statement that triggers the next step. The history ends if it does not become true.
 func (s *script) await(format string, args ...any) {
@@ -227,6 +268,7 @@ func (s *script) cut(format string, args ...any) {
 func (s *script) set(o option, who string) {
 	s.need(canConfigure)
 	s.do("%s", o.step(who))
+	s.isSlow, s.mayResync = s.isSlow || o == slowClock, s.mayResync || o == smallBacklog
 }
 
 // afterAllFaults adds steps when all events of the round have begun.
@@ -263,6 +305,9 @@ func pick[T any](e event, detail string, choices ...T) T {
 	return choices[e.number(detail, len(choices))]
 }
 
+// canWatchBus reports whether the lookout can see the frames, once the history has a proxy.
+func (s *script) canWatchBus() bool { return s.can.all(canProxy, canReadBus, canElect) }
+
 func (s *script) shape() catalogue.Shape {
 	return catalogue.Shape{Primaries: s.primaries, Replicas: s.replicas}
 }
@@ -281,7 +326,7 @@ func (s *script) replica(e event) string { return pick(e, "replica", s.replicasO
 // witness returns a primary that stays up and connected in this round.
 func (s *script) witness() string {
 	for shard, name := range s.primary {
-		if !slices.ContainsFunc(s.round.events,
+		if !slices.Contains(s.round.failing, shard) && !slices.ContainsFunc(s.round.events,
 			func(e event) bool { return e.kind.class >= outage && slices.Contains(e.shards(), shard) }) {
 			return name
 		}
@@ -291,10 +336,18 @@ func (s *script) witness() string {
 
 func list(names []string) string { return strings.Join(names, ", ") }
 
+// named returns "node A" or "nodes A, B".
+func named(names []string) string {
+	if len(names) == 1 {
+		return "node " + names[0]
+	}
+	return "nodes " + list(names)
+}
+
 // subject returns "node A is" or "nodes A, B are".
 func subject(names []string) string {
 	if len(names) == 1 {
-		return "node " + names[0] + " is"
+		return named(names) + " is"
 	}
-	return "nodes " + list(names) + " are"
+	return named(names) + " are"
 }

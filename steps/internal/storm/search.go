@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
-	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
 
 // Options say which histories a storm runs.
@@ -118,14 +117,10 @@ func (s *search) update(change func()) {
 	change()
 }
 
-func (s *search) playFeature(ctx context.Context, feature string, recorded bool) (*record.Played, error) {
-	s.places <- struct{}{}
-	defer func() { <-s.places }()
-	return s.player.Play(ctx, feature, recorded)
-}
-
 func (s *search) play(ctx context.Context, script *script, recorded bool) *outcome {
-	played, err := s.playFeature(ctx, script.feature(script.title()), recorded)
+	s.places <- struct{}{}
+	played, err := s.player.Play(ctx, script.feature(script.title()), recorded)
+	<-s.places
 	switch {
 	case ctx.Err() != nil:
 		return &outcome{script: script, verdict: reports.NotRun}

@@ -95,6 +95,8 @@ func simplified(s *script) (all []history) {
 		func(h *history) { h.expiries = false },
 		func(h *history) { h.scripts = false },
 		func(h *history) { h.twoDatabases = false },
+		func(h *history) { h.threads = false },
+		func(h *history) { h.secured = false },
 		without(s.details...),
 	}
 	changes := append(slices.Clone(usual),
@@ -103,6 +105,8 @@ func simplified(s *script) (all []history) {
 				change(h)
 			}
 		},
+		func(h *history) { h.primaries = min(h.primaries, 5) },
+		func(h *history) { h.watched = false },
 		func(h *history) { h.replicas = 0 },
 		func(h *history) { h.appendOnly = false },
 		func(h *history) { h.controllers = 0 },

@@ -92,7 +92,8 @@ func TestShrinksToWhatMatters(t *testing.T) {
 		t.Fatalf("exit code %d with %d findings", code, len(s.Findings))
 	}
 	f := s.Findings[0]
-	if f.Title != "atomic-move, then all-restart" || f.Steps != 9 || f.Failures != finalTries || len(f.Histories) < 2 ||
+	if f.Title != "expected every acknowledged write" || f.Events != "atomic-move, then all-restart" || f.Steps != 10 ||
+		f.Failures != finalTries || len(f.Histories) < 2 ||
 		!strings.Contains(f.Feature(), "Given a cluster of 3 primaries\n    And audited clients write to 1 key in") {
 		t.Errorf("the finding is %+v:\n%s", f, f.Feature())
 	}
@@ -140,8 +141,8 @@ func TestVerdicts(t *testing.T) {
 		var status Status
 		if len(s.Findings) > 0 {
 			status = s.Findings[0].Status
-			if f := s.Findings[0]; status == Confirmed && strings.Contains(f.Title, "then") {
-				t.Errorf("%s: the finding was not shrunk: %s", name, f.Title)
+			if f := s.Findings[0]; status == Confirmed && strings.Contains(f.Events, "then") {
+				t.Errorf("%s: the finding was not shrunk: %s", name, f.Events)
 			}
 		}
 		if code, reason := s.Verdict(); code != c.code || status != c.status || len(s.Findings) > 1 {
@@ -190,8 +191,8 @@ func TestEveryOperationMeetsEveryDamageLast(t *testing.T) {
 func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
 	drawn := map[string]bool{}
-	for number := range 240 {
-		if number == 200 {
+	for number := range 500 {
+		if can[canUpgrade] = true; number == 450 {
 			can[adapts(target.Move)], can[adapts(target.Promote)] = true, true
 		}
 		text := func(seed uint64) string {

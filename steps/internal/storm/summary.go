@@ -74,12 +74,18 @@ type Finding struct {
 	// FoundAfterMillis is the time from the start of the storm to the first of these failures.
 	FoundAfterMillis int64 `json:"foundAfterMillis"`
 	// The rest is about the smallest history. It failed in Failures of Tries repetitions.
-	Title    string `json:"title"`
-	Reason   string `json:"reason"`
-	Steps    int    `json:"steps"`
-	Failures int    `json:"failures"`
-	Tries    int    `json:"tries"`
-	Command  string `json:"command,omitempty"`
+	Title    string   `json:"title"` // the rule that it breaks
+	Events   string   `json:"events"`
+	Reason   string   `json:"reason"`
+	Stack    []string `json:"stack,omitempty"` // of a crash
+	Steps    int      `json:"steps"`
+	Failures int      `json:"failures"`
+	Tries    int      `json:"tries"`
+	Command  string   `json:"command,omitempty"`
+	// Logs has the logs of the nodes, and Bundle the README of the bundle if there is one, as paths below the storm's
+	// folder.
+	Logs   []string `json:"logs,omitempty"`
+	Bundle string   `json:"bundle,omitempty"`
 
 	script    *script
 	played    *record.Played
@@ -182,12 +188,12 @@ func (f *Finding) decide() {
 
 // show makes a script that of the finding. It has failed as in o, and has not been repeated.
 func (f *Finding) show(s *script, o *outcome) {
-	f.script, f.Title, f.Steps, f.Failures, f.Tries = s, s.title(), len(s.lines), 0, 0
+	f.script, f.Events, f.Steps, f.Failures, f.Tries = s, s.title(), len(s.lines), 0, 0
 	f.evidence(o)
 }
 
 func (f *Finding) evidence(o *outcome) {
-	f.Reason, f.played, f.timeline = o.reason, o.played, newTimeline(o)
+	f.Title, f.Reason, f.Stack, f.played, f.timeline = o.rule, o.reason, o.stack, o.played, newTimeline(o)
 }
 
 // ID returns the id of the finding's scenario.
@@ -199,14 +205,18 @@ func (f *Finding) Played() *record.Played { return f.played }
 // Feature returns the text of the finding's file.
 func (f *Finding) Feature() string {
 	const longest = 300
-	return f.script.feature(f.Title, text.OneLine(f.Reason, longest), f.frequency()+".", f.Command)
+	return f.script.feature(text.OneLine(f.Title, longest), f.Events+".", text.OneLine(f.Reason, longest),
+		f.frequency()+".", f.Command)
 }
 
 func (f *Finding) frequency() string {
-	if f.Tries == 0 {
-		return "It failed once, and has not been repeated"
+	switch {
+	case f.Tries > 0:
+		return fmt.Sprintf("It failed in %d of %s", f.Failures, text.Plural(f.Tries, "repetition"))
+	case f.witnesses+f.stalled > 1:
+		return "This scenario has run once and failed, as larger or other ones did before"
 	}
-	return fmt.Sprintf("It failed in %d of %s", f.Failures, text.Plural(f.Tries, "repetition"))
+	return "This scenario has run once and failed"
 }
 
 func (s *Summary) count(status Status) (n int) {

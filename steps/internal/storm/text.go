@@ -51,7 +51,8 @@ func (r *Run) String() string {
 
 // Progress returns a line about what is known of the finding so far.
 func (f *Finding) Progress() string {
-	return fmt.Sprintf("%7s  %s, %d steps: %s. %s", f.Name, f.Status, f.Steps, f.Title, f.frequency())
+	return fmt.Sprintf("%7s  %s, %d steps: %s. %s", f.Name, f.Status, f.Steps,
+		text.OneLine(f.Title, longestReason), f.frequency())
 }
 
 // WriteText writes the result for a terminal. dir has the files.
@@ -80,8 +81,11 @@ func (s *Summary) WriteText(w io.Writer, dir string) {
 				f.Name)
 			continue
 		}
-		fmt.Fprintf(w, "\n%s %s: %s\n  reason    %s\n", f.Name, f.Status, f.Title,
-			text.OneLine(f.Reason, longestReason))
+		fmt.Fprintf(w, "\n%s %s: %s\n  events    %s\n  reason    %s\n", f.Name, f.Status,
+			text.OneLine(f.Title, longestReason), f.Events, text.OneLine(f.Reason, longestReason))
+		for _, frame := range f.Stack {
+			fmt.Fprintf(w, "            %s\n", text.OneLine(frame, longestReason))
+		}
 		if f.Known != nil {
 			fmt.Fprintf(w, "  known     %s; see scenario %s\n", f.Known.Fault, f.Known.Scenario)
 		}

@@ -134,13 +134,14 @@ func InvalidStep(format string, args ...any) error {
 type Violation struct {
 	Node string // "" if it is about several nodes
 	Text string
+	Rule string // that it breaks
 }
 
 func (v *Violation) Error() string { return "invariant: " + v.Text }
 
 // Violated returns the error for a broken invariant.
 func Violated(node, format string, args ...any) error {
-	return &Violation{node, fmt.Sprintf(format, args...)}
+	return &Violation{Node: node, Text: fmt.Sprintf(format, args...)}
 }
 
 // LackError is an error that says what a scenario is missing.

@@ -16,6 +16,9 @@ func (w *World) RecordFault(kind string, nodes ...string) {
 	if w.Auditor != nil {
 		w.Auditor.BeforeFault(kind, nodes)
 	}
+	if w.Lookout != nil {
+		w.Lookout.BeforeFault(kind, nodes)
+	}
 	w.faults = append(w.faults, injectedFault{time.Now(), reports.Fault{Kind: kind, Nodes: nodes, Text: w.step}})
 }
 

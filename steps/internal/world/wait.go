@@ -23,6 +23,9 @@ func (w *World) Within(timeouts int, holds func() error) error {
 			w.recordWait(used, allowed)
 			return w.tolerateWording(withTime(err, used, allowed))
 		}
+		if err := w.lookOut(); err != nil {
+			return err
+		}
 		select {
 		case <-w.Ctx.Done():
 			return verdict.ErrInterrupted
@@ -44,6 +47,9 @@ func (w *World) Throughout(timeouts int, holds func() error) error {
 		isLate := polls > 0 && used >= allowed && canChange(err)
 		if !isLate && w.tolerateWording(err) != nil {
 			return withTime(err, used, allowed)
+		}
+		if err := w.lookOut(); err != nil {
+			return err
 		}
 		select {
 		case <-w.Ctx.Done():

@@ -55,6 +55,7 @@ type World struct {
 	Writer       *workload.ClusterClient // the last cluster client that wrote
 	Traffic      *workload.Traffic       // background clients
 	Auditor      Auditor                 // nil unless audited clients write
+	Lookout      Lookout                 // nil unless one watches
 
 	Scratch            string         // a temporary folder, created on demand
 	unused             []*target.Port // reserved ports without a listener
@@ -72,7 +73,7 @@ type World struct {
 	Waits         []reports.Wait
 	Writes        *reports.Writes
 	Policies      []reports.Policy     // of the Library
-	Observed      []record.Observation // by the Auditor; complete after EndSteps
+	Observed      []record.Observation // mostly by the Auditor; complete after EndSteps
 	Trace         record.Trace
 	faults        []injectedFault
 	recorder      *cluster.Recorder // nil: no recording
@@ -105,7 +106,7 @@ func (w *World) EndSteps() {
 		w.Traffic.End()
 	}
 	if w.Auditor != nil {
-		w.Observed = w.Auditor.End()
+		w.Observed = append(w.Observed, w.Auditor.End()...)
 	}
 	w.recorder.Snapshot(w.Cluster, "at")
 }

@@ -13,6 +13,7 @@ import (
 func (t *topic) configActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`"([^"]*)" is set to "([^"]*)" on `+step.Who, t.setOptionOn),
+		step.Define(`"([^"]*)" has its first value again on `+step.Who, t.resetOptionOn),
 		step.Define(`node `+step.Node+` evicts by the policy "([^"]*)", if it has it`, t.evictsBy),
 		step.Define(`maxmemory of node `+step.Node+` is set to (\d+) bytes less than it uses`, t.limitMemory).
 			Sends("INFO memory"),
@@ -26,6 +27,18 @@ func (t *topic) setOptionOn(name, value, subject string) error {
 		return err
 	}
 	return t.Each(subject, func(m *cluster.Member) error { return t.SetOptionOf(m, name, value) })
+}
+
+// resetOptionOn takes back the changes of an option, on the nodes where the scenario has changed it.
+func (t *topic) resetOptionOn(name, subject string) error {
+	return t.Each(subject, func(m *cluster.Member) error {
+		for _, o := range t.Changed {
+			if o.On == m && o.Name == name {
+				return t.SetOptionOf(m, name, o.Value)
+			}
+		}
+		return nil
+	})
 }
 
 // limitMemory sets maxmemory below what the node uses now, which depends on the server and its allocator.

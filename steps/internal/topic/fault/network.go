@@ -26,6 +26,7 @@ func (t *topic) networkFaultActions() []step.Sentence {
 			t.holdReplication).
 			Formerly(`(?:replication|migration) between node ` + step.Node + ` and node ` + step.Node +
 				` stands still`),
+		step.Define(`each replica of node `+step.Node+` stalls (at|after) its PSYNC`, t.holdSync),
 		step.Define(`everything between nodes arrives in pieces of (\d+) bytes`, t.fragment),
 		step.Define(`(all|`+frameTypes+`) frames from `+step.Who+` to `+step.Who+` are lost`, t.loseFrames),
 		step.Define(`(all|`+frameTypes+`) frames from `+step.Who+` to `+step.Who+
@@ -130,6 +131,11 @@ func (t *topic) fragment(bytes int) error {
 func (t *topic) holdReplication(one, other string) error {
 	return t.changeProxyRules("hold", "node "+one, "node "+other,
 		func(r *faults.Rules, one, other []string) { r.Still(one[0], other[0]) })
+}
+
+func (t *topic) holdSync(name, when string) error {
+	return t.changeProxyRules("hold", "node "+name, "node "+name,
+		func(r *faults.Rules, _, _ []string) { r.StallSync(name, when == "after") })
 }
 
 func (t *topic) loseFrames(what, from, to string) error {

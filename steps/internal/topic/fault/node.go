@@ -22,6 +22,7 @@ func (t *topic) nodeFaultActions() []step.Sentence {
 		step.Define(`nodes `+step.Nodes+` are killed together`, t.kill),
 		step.Define(`the one of `+step.Nodes+` with the greatest id is killed`, t.killGreatest),
 		step.Define(`node `+step.Node+` is restarted`, t.restart),
+		step.Define(`node `+step.Node+` is restarted with the program of node `+step.Node, t.upgrade),
 		step.Define(`node `+step.Node+` is stopped`, t.stop),
 		step.Define(`every node is restarted`, t.restartAll),
 		step.Define(`node `+step.Node+` is paused`, t.pause),
@@ -102,6 +103,20 @@ func (t *topic) restart(name string) error {
 	}
 	t.RecordFault("restart", name)
 	return t.restartMember(m)
+}
+
+// upgrade restarts a node of a mix as one of another kind, with its files and ports.
+func (t *topic) upgrade(name, other string) error {
+	members, err := t.Nodes(name + ", " + other)
+	if err != nil {
+		return err
+	}
+	upgrader, ok := members[0].Node.(target.Upgrader)
+	if !ok || !upgrader.UseProgramOf(members[1].Node) {
+		return &verdict.Unsupported{Reason: "that takes two processes that get their options in the same way"}
+	}
+	t.Reusable = false
+	return t.restart(name)
 }
 
 // lastLogLine returns the last line of a node's log, after a colon, or "".

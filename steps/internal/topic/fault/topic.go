@@ -8,13 +8,17 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
-type topic struct{ *world.World }
+type topic struct {
+	*world.World
+	doomed []*doom
+}
 
 // Steps returns the steps for the scenario of w.
 func Steps(w *world.World) step.Topic {
 	t := &topic{World: w}
 	return step.Topic{
-		Actions:    slices.Concat(t.nodeFaultActions(), t.diskFaultActions(), t.networkFaultActions()),
+		Actions: slices.Concat(t.nodeFaultActions(), t.observedMomentActions(), t.diskFaultActions(),
+			t.networkFaultActions()),
 		Statements: slices.Concat(t.nodeFaultStatements(), t.networkFaultStatements()),
 	}
 }

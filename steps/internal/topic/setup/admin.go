@@ -6,11 +6,14 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
 func (t *topic) administrationActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`node `+step.Node+` meets node `+step.Node, t.meets),
+		step.Define(`node `+step.Node+` is told to replicate node `+step.Node+` as soon as it knows it`,
+			t.replicatesAtOnce),
 		step.Define(`node `+step.Node+` joins the cluster`, t.Join),
 		step.Define(`node `+step.Node+` is promoted`, t.Promote),
 		step.Define(`node `+step.Node+` is given slots (\d+)-(\d+)`, t.addSlots),
@@ -28,6 +31,18 @@ func (t *topic) meets(name, other string) error {
 		return err
 	}
 	return t.NoAnswer(members[0], members[0].ExpectOK(t.Ctx, members[1].MeetArgs()...))
+}
+
+// replicatesAtOnce repeats CLUSTER REPLICATE while the node refuses it. A kill may take the place of the reply.
+func (t *topic) replicatesAtOnce(name, primary string) error {
+	members, err := t.Nodes(name + ", " + primary)
+	if err != nil {
+		return err
+	}
+	return t.PollQuickly(world.JoinTimeouts*t.NodeTimeout, func() error {
+		reply, _ := members[0].Ask(t.Ctx, "CLUSTER", "REPLICATE", members[1].ID)
+		return t.Check(name, !reply.IsError(), reply.String(), "a node that accepts CLUSTER REPLICATE after CLUSTER MEET")
+	})
 }
 
 func (t *topic) addSlots(name string, from, to int) error {

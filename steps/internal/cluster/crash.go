@@ -1,0 +1,75 @@
+package cluster
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Crash is what a server has logged when it crashed.
+type Crash struct {
+	Cause string   // the failed assertion, the signal, or the panic
+	Stack []string // its innermost frames
+}
+
+// stackLines is how much of a stack a Crash keeps.
+const stackLines = 12
+
+// crashMarkers appear in the log of a server that has crashed.
+var crashMarkers = []string{
+	"REDIS BUG REPORT", "VALKEY BUG REPORT", "ASSERTION FAILED", "Guru Meditation", "crashed by signal",
+	"runtime error: ", "AddressSanitizer", "WARNING: DATA RACE", "Traceback (most recent",
+}
+
+var (
+	// redisCause matches the line with the cause in a bug report of Redis or Valkey.
+	redisCause = regexp.MustCompile(`==> (.* is not true)|(Guru Meditation: .*)|(crashed by signal.*)`)
+	// redisStack matches the lines after which they print a stack. Of several threads, a star marks the crashed one.
+	redisStack = []*regexp.Regexp{regexp.MustCompile(`^\d+ .* \*$`), regexp.MustCompile(`^Backtrace:`),
+		regexp.MustCompile(`- STACK TRACE -`)}
+)
+
+func reportsCrash(line string) bool {
+	return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") ||
+		slices.ContainsFunc(crashMarkers, func(words string) bool { return strings.Contains(line, words) })
+}
+
+// CrashIn returns the first crash in a log, or nil.
+func CrashIn(log string) *Crash {
+	lines := strings.Split(log, "\n")
+	first := slices.IndexFunc(lines, reportsCrash)
+	if first < 0 {
+		return nil
+	}
+	lines = lines[first:]
+	crash := &Crash{Cause: strings.TrimSpace(lines[0])}
+	if i := slices.IndexFunc(lines, redisCause.MatchString); i >= 0 {
+		crash.Cause = cmp.Or(redisCause.FindStringSubmatch(lines[i])[1:]...)
+	}
+	for _, heading := range redisStack {
+		if i := slices.IndexFunc(lines, heading.MatchString); i >= 0 {
+			lines = lines[i:]
+			break
+		}
+	}
+	for _, line := range lines[1:] {
+		if line = strings.TrimSpace(line); len(crash.Stack) == stackLines || line == "" && len(crash.Stack) > 0 {
+			break
+		} else if line != "" {
+			crash.Stack = append(crash.Stack, line)
+		}
+	}
+	return crash
+}
+
+// Crash describes the first crash of a node that the scenario does not allow: its cause, and its stack on further
+// lines. It returns "" if no node has crashed.
+func (c *Cluster) Crash() string {
+	for _, m := range c.Members {
+		if crash := CrashIn(strings.TrimPrefix(m.log(), m.ExcusedLog)); crash != nil {
+			return strings.Join(append([]string{"node " + m.Name + " crashed: " + crash.Cause}, crash.Stack...), "\n")
+		}
+	}
+	return ""
+}

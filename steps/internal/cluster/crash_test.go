@@ -1,0 +1,58 @@
+package cluster
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/clusterspec/clusterspec/compose/target"
+)
+
+const failedAssertion = `ready
+
+=== VALKEY BUG REPORT START ===
+1:M 01 Jan 2026 00:00:00.000 # === ASSERTION FAILED ===
+1:M 01 Jan 2026 00:00:00.000 # ==> a.c:1 'x > 0' is not true
+
+------ STACK TRACE ------
+
+2 worker
+server(wait+0x1)
+
+1 server *
+server(check+0x2)
+server(main+0x3)
+
+3 worker
+`
+
+func TestCrashesAreFoundInLogs(t *testing.T) {
+	for log, want := range map[string]*Crash{
+		"ready\nno panic: all is well\n":      nil,
+		"panic: first\n\ngoroutine 1\nmain.f": {"panic: first", []string{"goroutine 1", "main.f"}},
+		"ready\nfatal error: last":            {Cause: "fatal error: last"},
+		failedAssertion:                       {"a.c:1 'x > 0' is not true", []string{"server(check+0x2)", "server(main+0x3)"}},
+		"REDIS BUG REPORT\n1:M # Redis 7 crashed by signal: 11\nEIP:\nf\n\nBacktrace:\ng\n": {"crashed by signal: 11",
+			[]string{"g"}},
+	} {
+		if got := CrashIn(log); !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: got %q, want %q", log, got, want)
+		}
+	}
+}
+
+type loggingNode struct {
+	target.Node
+	log string
+}
+
+func (n loggingNode) Log() (string, error) { return n.log, nil }
+
+func TestEvidenceHasBothEndsOfALongCrashReport(t *testing.T) {
+	filler := strings.Repeat("memory test\n", 1000)
+	m := &Member{Node: loggingNode{log: filler + failedAssertion + filler + "the end\n"}}
+	tail := m.logTail()
+	if !strings.Contains(tail, failedAssertion) || !strings.HasSuffix(tail, "the end") || len(tail) > len(filler)/4 {
+		t.Errorf("the evidence is\n%s", tail)
+	}
+}
