@@ -14,7 +14,7 @@ import (
 
 // busLink forwards a cluster bus link in both directions, frame by frame.
 func (p *Proxy) busLink(f *front, conn net.Conn) {
-	l := p.connect(f, conn, func(f *front) string { return f.busAddr })
+	l := p.connect(f, conn, false)
 	if l == nil {
 		return
 	}

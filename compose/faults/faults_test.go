@@ -395,3 +395,55 @@ func TestQueueIsBounded(t *testing.T) {
 	for range pushed {
 	}
 }
+
+func TestWatchersSeeAFrameBeforeItsReceiver(t *testing.T) {
+	p, nodes := startProxy(t, "A", "B")
+	seen, release := make(chan bus.Seen, 2), make(chan struct{})
+	stop := p.Watch(func(s bus.Seen) { seen <- s; <-release })
+	link := busOf(t, nodes["A"], nodes["B"])
+	link.send(bus.Vote)
+	if s := <-seen; s.From != "A" || s.Frame.Type != bus.Vote || link.echoed(never) != "" {
+		t.Errorf("saw %+v, or the frame did not wait", s)
+	}
+	stop()
+	close(release)
+	if link.in = bus.NewReader(link.conn); link.echoed(soon) != "auth-ack" || len(seen) > 0 {
+		t.Error("the frame is lost, or the watcher has not stopped")
+	}
+}
+
+func TestSyncStallsOnlyItsOwnConnection(t *testing.T) {
+	psync, next := wire.AppendCommand(nil, "PSYNC", "?", "-1"), wire.AppendCommand(nil, "REPLCONF", "ACK", "0")
+	for _, after := range []bool{false, true} {
+		p, nodes := startProxy(t, "A")
+		p.Change(func(r *Rules) { r.StallSync("A", after) })
+		replica := dial(t, nodes["A"].port)
+		if !exchange(replica, next, soon) || after && !exchange(replica, psync, soon) {
+			t.Fatalf("after: %t; it stalls too early", after)
+		}
+		if exchange(replica, map[bool][]byte{false: psync, true: next}[after], never) ||
+			!exchange(dial(t, nodes["A"].port), next, soon) {
+			t.Errorf("after: %t; it goes on, or another connection stalls", after)
+		}
+	}
+}
+
+func TestMovedNodeHasOnlyItsNewBusPort(t *testing.T) {
+	p, nodes := startProxy(t, "A", "B")
+	first, moved := *nodes["B"], *nodes["B"]
+	var err error
+	if moved.port, err = p.Move("B"); err != nil || p.NodeWithPort(strconv.Itoa(moved.port)) != "B" {
+		t.Fatalf("port %d, %v", moved.port, err)
+	}
+	for _, open := range []*backend{&moved, &first} {
+		for _, b := range []*backend{&first, &moved} {
+			link := busOf(t, nodes["A"], b)
+			if link.send(bus.Ping); (link.echoed(soon) == "ping") != (b == open) {
+				t.Errorf("port %d is to be open, and %d was tried", open.port, b.port)
+			}
+		}
+		if _, err := p.Move("B"); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -3,7 +3,8 @@
 // and drop, delay and record frames of the bus, without privileges and without support from the server.
 //
 //	rules.go     decides what happens to traffic; pure
-//	proxy.go     the ports, and the nodes behind them
+//	proxy.go     the links to the nodes
+//	front.go     the ports that the nodes announce
 //	buslink.go   a link of the bus, frame by frame
 //	opaque.go    a link of a bus with another format
 //	dialers.go   which node has opened such a link
@@ -19,15 +20,11 @@ package faults
 import (
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 )
 
@@ -59,15 +56,6 @@ type Proxy struct {
 // dialLimit ends the attempt to reach a paused node with a full accept queue.
 const dialLimit = 5 * time.Second
 
-// front is the proxy's listener for one node, which announces it as its own address.
-type front struct {
-	name      string
-	port      *target.Port // the announced ports
-	addr      string       // the node's own client address
-	busAddr   string       // the node's own bus address
-	listeners []net.Listener
-}
-
 // New makes a proxy without nodes.
 func New() *Proxy {
 	return &Proxy{changed: make(chan struct{}), fronts: map[string]*front{}, links: map[*link]bool{},
@@ -82,92 +70,13 @@ func Secured(dials, serves *tls.Config) *Proxy {
 	return p
 }
 
-// Announce implements target.Front. A node that had to move to another port is announced again, and keeps its front.
-func (p *Proxy) Announce(name, addr string, busPort int) (port int, err error) {
-	host, _, err := net.SplitHostPort(addr)
-	if err != nil {
-		return 0, err
-	}
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	f := p.fronts[name]
-	if f == nil {
-		if f, err = p.open(name); err != nil {
-			return 0, fmt.Errorf("opening the proxy in front of node %s: %w", name, err)
-		}
-	}
-	f.addr, f.busAddr = addr, net.JoinHostPort(host, strconv.Itoa(busPort))
-	return f.port.Number, nil
-}
-
-// open reserves ports for the front of a node and listens on them.
-func (p *Proxy) open(name string) (*front, error) {
-	const tries = 5
-	var last error
-	for range tries {
-		port, err := target.ReservePort()
-		if err != nil {
-			return nil, err
-		}
-		f := &front{name: name, port: port}
-		if last = f.listen(); last != nil { // another program took the port
-			f.close()
-			continue
-		}
-		p.fronts[name] = f
-		p.serving.Go(func() { p.accept(f, f.listeners[0], p.stream) })
-		p.serving.Go(func() { p.accept(f, f.listeners[1], p.busLink) })
-		return f, nil
-	}
-	return nil, last
-}
-
-func (f *front) listen() error {
-	for _, port := range []int{f.port.Number, f.bus()} {
-		listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
-		if err != nil {
-			return err
-		}
-		f.listeners = append(f.listeners, listener)
-	}
-	return nil
-}
-
-// bus is the announced bus port.
-func (f *front) bus() int { return f.port.Number + busOffset }
-
-// busOffset differs from the usual 10000, so that a node that guesses bus ports instead of using the announced one
-// fails.
-const busOffset = target.BusPortOffset + 5000
-
-// BusPort implements target.Front.
-func (p *Proxy) BusPort(port int) int { return port + busOffset }
-
-func (f *front) close() error {
-	for _, l := range f.listeners {
-		l.Close()
-	}
-	return f.port.Release()
-}
-
-// accept serves the connections to a front until it is closed.
-func (p *Proxy) accept(f *front, listener net.Listener, serve func(*front, net.Conn)) {
-	for {
-		conn, err := listener.Accept()
-		if err != nil {
-			return
-		}
-		if p.serves != nil {
-			conn = tls.Server(conn, p.serves)
-		}
-		p.serving.Go(func() { serve(f, conn) })
-	}
-}
-
 // connect connects to the node behind a front. If the node is down, it closes the connection.
-func (p *Proxy) connect(f *front, conn net.Conn, addr func(*front) string) *link {
+func (p *Proxy) connect(f *front, conn net.Conn, isStream bool) *link {
 	p.mutex.Lock()
-	to := addr(f)
+	to := f.busAddr
+	if isStream {
+		to = f.addr
+	}
 	p.mutex.Unlock()
 	node, err := net.DialTimeout("tcp", to, dialLimit)
 	if err != nil {
@@ -177,7 +86,7 @@ func (p *Proxy) connect(f *front, conn net.Conn, addr func(*front) string) *link
 	if p.dials != nil {
 		node = tls.Client(node, p.dials)
 	}
-	l := &link{near: conn, node: node, at: f.name, done: make(chan struct{})}
+	l := &link{near: conn, node: node, at: f.name, isStream: isStream, done: make(chan struct{})}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.closed || len(p.links) >= maxLinks {
@@ -213,30 +122,6 @@ func (p *Proxy) Break(a, b string) {
 			l.close()
 		}
 	}
-}
-
-// nodeAt returns the node that announces a bus port, or "".
-func (p *Proxy) nodeAt(busPort int) string {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	for _, f := range p.fronts {
-		if f.bus() == busPort {
-			return f.name
-		}
-	}
-	return ""
-}
-
-// nodeWithPort returns the node that has or announces a client port, or "".
-func (p *Proxy) nodeWithPort(port string) string {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	for _, f := range p.fronts {
-		if strings.HasSuffix(f.addr, ":"+port) || strconv.Itoa(f.port.Number) == port {
-			return f.name
-		}
-	}
-	return ""
 }
 
 // Nodes returns the names of the nodes, sorted.

@@ -13,11 +13,10 @@ const streamBytes = 32 << 10
 // stream forwards a connection to a client port in both directions. While its nodes are cut off from each other, it
 // holds all data back.
 func (p *Proxy) stream(f *front, conn net.Conn) {
-	l := p.connect(f, conn, func(f *front) string { return f.addr })
+	l := p.connect(f, conn, true)
 	if l == nil {
 		return
 	}
-	l.isStream = true
 	defer p.forget(l)
 	var requests commands
 	var both sync.WaitGroup
@@ -85,9 +84,9 @@ func (p *Proxy) identify(l *link, args []string) {
 	}
 	switch {
 	case command == "REPLCONF" && len(args) == named && strings.EqualFold(args[1], "listening-port"):
-		l.learn(p.nodeWithPort(args[2]))
+		l.learn(p.NodeWithPort(args[2]))
 	case command == "MIGRATE" && len(args) == named:
-		if to := p.nodeWithPort(args[2]); to != "" {
+		if to := p.NodeWithPort(args[2]); to != "" {
 			p.mutex.Lock()
 			p.migrates[to] = l.at
 			p.mutex.Unlock()

@@ -58,6 +58,7 @@ const (
 	canExpire      = "absolute expiry times"
 	canScript      = "scripts"
 	canPauseWrites = "CLIENT PAUSE WRITE"
+	canSetTwo      = "CONFIG SET with several options"
 	canUpgrade     = "a program that another can replace, as in mix:OLD+NEW"
 	// The reference refuses this.
 	canMoveDatabases = "atomic moves with keys in two databases"
@@ -91,6 +92,7 @@ func probes(isMix bool) map[string]string {
 		canMoveAtOnce:  scenario("", answers("CLUSTER GETSLOTMIGRATIONS", "array []")...),
 		canSelect:      scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
 		canPauseWrites: scenario("", answers("CLIENT PAUSE 1 WRITE", `simple "OK"`)...),
+		canSetTwo:      scenario("", answers("CONFIG SET timeout 0 tcp-keepalive 300", `simple "OK"`)...),
 		canScript:      scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
 		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
 		// Other servers keep whole seconds only.

@@ -2,7 +2,7 @@ package storm
 
 import "fmt"
 
-// This file has the events in which an administrator changes options, programs or slots, or changes nothing.
+// This file has the events in which an administrator changes options, addresses, programs or slots, or changes nothing.
 
 var adminKinds = []*kind{
 	{name: "idle-commands", does: "commands that ask for what is so already, or that are refused, must cause nothing",
@@ -12,6 +12,8 @@ var adminKinds = []*kind{
 	{name: "slot-seized", does: "a primary takes a slot with keys from another, whose clients may be paused",
 		class: move, weight: 2, twoShards: true, by: operator, needs: []string{canElect}, spares: everything,
 		write: (*script).slotSeized},
+	{name: "new-addresses", does: "a shard or every node gets other ports, and later its first ones again", class: whole,
+		weight: 2, by: operator, needs: []string{canProxy, canElect, canSetTwo}, write: (*script).newAddresses},
 	{name: "upgrade", does: "the nodes of a shard restart one by one with the second program of a mix", class: whole,
 		weight: 6, replicas: 1, by: operator, needs: []string{canRestart, canUpgrade, saveOption.String()},
 		write: (*script).upgrade},
@@ -83,6 +85,25 @@ func (s *script) slotSeized(e event) {
 	s.do(`a client sends "CLUSTER SETSLOT %d NODE <%s.id>" to node %s`, slot, taker, taker)
 	s.demand("every node names %s as the owner of slot %d", taker, slot)
 	s.because("the claim with the greater config epoch wins")
+}
+
+// newAddresses lets the nodes find each other by themselves while some keep their address.
+func (s *script) newAddresses(e event) {
+	s.need(canProxy, canConfigure)
+	for range 2 {
+		if nodes := s.nodesOf(e.shard); s.maybe(e, "every node") {
+			s.do("every node moves to its other ports")
+			s.do("node %s meets every other node at its present ports", s.primary[e.other])
+		} else if len(nodes) > 1 {
+			s.do("%s move to their other ports", named(nodes))
+		} else {
+			s.do("%s moves to its other ports", named(nodes))
+		}
+		s.demand("every running node describes the others as they describe themselves")
+		s.because("nodes learn the new addresses of each other")
+		s.add(demand, "the cluster recovers")
+		s.demand("every audited client is served")
+	}
 }
 
 // upgrade goes as operators do: the replicas, a failover, and the former primary. Node B is of the second kind.

@@ -4,10 +4,12 @@ import "slices"
 
 // This file has the events that make failure detection and elections hard.
 
+var primariesFail = &kind{name: "primaries-fail", does: "several primaries are killed at once",
+	class: whole, weight: 12, primaries: 5, replicas: 1, needs: []string{canKill, canRestart, canElect},
+	write: (*script).primariesFail}
+
 var electionKinds = []*kind{
-	{name: "primaries-fail", does: "several primaries are killed at once, and their elections may collide",
-		class: whole, weight: 12, primaries: 5, replicas: 1, needs: []string{canKill, canRestart, canElect},
-		write: (*script).primariesFail},
+	primariesFail,
 	{name: "votes-lost", does: "a primary is killed, and the frames of the first election are lost", class: whole,
 		weight: 1, replicas: 1, needs: []string{canKill, canRestart, canElect, canProxy, canReadBus},
 		write: (*script).votesLost},

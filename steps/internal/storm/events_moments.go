@@ -159,7 +159,8 @@ func (s *script) interruptedHandover(e event) {
 	s.do("node %s migrates all keys of slot %d to node %s, 10 at a time", t.source, t.first, t.target)
 	s.need(canProxy, canReadConf)
 	s.doom(moment, doomed)
-	s.do(`a client sends "CLUSTER SETSLOT %d NODE <%s.id>" to node %s without waiting`, t.first, t.target, t.target)
+	s.do(`another client sends "CLUSTER SETSLOT %d NODE <%s.id>" to node %s without waiting`, t.first, t.target,
+		t.target)
 	s.awaitDoom(2, doomed)
 	s.wait(2) // a primary that has restarted waits before it serves
 	for slot := t.first; slot <= t.last; slot++ {

@@ -3,6 +3,7 @@ package storm
 import (
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"math/rand/v2"
 	"slices"
 )
@@ -90,8 +91,8 @@ func draw(seed uint64, number int, can abilities, control bool, allowed []*kind)
 	var h history
 	for try := 0; try < tries && len(h.rounds) == 0; try++ {
 		h = drawCluster(r, can, control)
-		h.drawRounds(r, can, allowed)
-		h.drawFinal(r, can, allowed)
+		h.drawRounds(r, h.limit(can), allowed)
+		h.drawFinal(r, h.limit(can), allowed)
 	}
 	h.name = fmt.Sprintf("%d-%d", seed, number)
 	return h
@@ -105,6 +106,9 @@ func drawCluster(r *rand.Rand, can abilities, control bool) history {
 		threads: r.IntN(optionOneIn) == 0 && can[canThread],
 		secured: r.IntN(optionOneIn) == 0 && can[canSecure] && !control,
 		watched: r.IntN(4) > 0 && can.all(canProxy, canReadBus)}
+	if h.isLarge() {
+		h.slots, h.twoDatabases, h.threads, h.secured, h.watched = 1, false, false, false, false
+	}
 	for _, o := range slices.Concat(options, appendOptions) {
 		if r.IntN(optionOneIn) == 0 && can[o.String()] && (h.appendOnly || slices.Contains(options, o)) {
 			h.options = append(h.options, o)
@@ -114,6 +118,18 @@ func drawCluster(r *rand.Rand, can abilities, control bool) history {
 		h.controllers = []int{1, 1, 3}[r.IntN(3)]
 	}
 	return h
+}
+
+// isLarge reports whether the bus alone keeps a core busy if it passes the proxy, or is encrypted.
+func (h *history) isLarge() bool { return h.primaries > 7 }
+
+// limit returns the abilities that the history may use.
+func (h *history) limit(can abilities) abilities {
+	if h.isLarge() {
+		can = maps.Clone(can)
+		can[canProxy] = false
+	}
+	return can
 }
 
 func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
@@ -129,6 +145,9 @@ func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
 	var on []*kind
 	for range 2 + r.IntN(mostKindsOn-1) {
 		on = append(on, possible[r.IntN(len(possible))])
+	}
+	if h.primaries > 5 && slices.Contains(possible, primariesFail) { // that is what so many nodes are for
+		on = []*kind{on[0], primariesFail}
 	}
 	for range 2 + r.IntN(mostRounds-2) {
 		var round []event

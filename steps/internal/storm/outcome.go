@@ -118,6 +118,10 @@ var knownFaults = []struct {
 }{
 	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
 	{regexp.MustCompile(`^a primary without slots has no say|^a node is declared failed only`), "failure/detection/7", nil},
+	{regexp.MustCompile(`^CLUSTER FAILOVER succeeds in a healthy cluster`), "failure/again/1", nil},
+	{regexp.MustCompile(`^a replica that has missed the last epoch`), "bus/votes/15", nil},
+	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},
+	{regexp.MustCompile(`with host name "\w*" and nofailover \w+, and its nodes.conf`), "endpoints/saved/1/2", nil},
 	{regexp.MustCompile(`crashed: .*(isPausedActions|areClientsPaused)`), "bus/dirty/3", nil},
 	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7", nil},
 	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},

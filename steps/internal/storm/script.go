@@ -62,6 +62,7 @@ type roundScript struct {
 
 // write returns the script of a history.
 func write(h history, can abilities) *script {
+	can = h.limit(can)
 	s := &script{history: h, can: can, doubtful: map[int]bool{}}
 	var slots []string
 	for shard, name := range s.shape().Names()[:h.primaries] {

@@ -46,11 +46,12 @@ const (
 // search is a storm that runs.
 type search struct {
 	Options
-	player  Player
-	can     abilities
-	allowed []*kind
-	places  chan struct{} // one for each scenario that runs
-	began   time.Time     // when the target had been examined
+	player   Player
+	can      abilities
+	allowed  []*kind
+	places   chan struct{} // one for each scenario that runs, and more for a large one
+	entering sync.Mutex
+	began    time.Time // when the target had been examined
 	// examining is held while a failure is confirmed and shrunk. No new history starts meanwhile.
 	examining sync.Mutex
 
@@ -117,10 +118,26 @@ func (s *search) update(change func()) {
 	change()
 }
 
+// enter waits until there is room for a cluster. The traffic on its bus grows with the square of its nodes.
+func (s *search) enter(nodes int) (leave func()) {
+	const nodesOfOnePlace = 10
+	places := min(cap(s.places), max(1, nodes*nodes/(nodesOfOnePlace*nodesOfOnePlace)))
+	s.entering.Lock()
+	defer s.entering.Unlock()
+	for range places {
+		s.places <- struct{}{}
+	}
+	return func() {
+		for range places {
+			<-s.places
+		}
+	}
+}
+
 func (s *search) play(ctx context.Context, script *script, recorded bool) *outcome {
-	s.places <- struct{}{}
+	leave := s.enter(script.shape().Nodes())
 	played, err := s.player.Play(ctx, script.feature(script.title()), recorded)
-	<-s.places
+	leave()
 	switch {
 	case ctx.Err() != nil:
 		return &outcome{script: script, verdict: reports.NotRun}

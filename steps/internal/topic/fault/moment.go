@@ -20,8 +20,9 @@ import (
 // This file kills nodes at moments that are too short for a step. One step says when, further steps bring the moment
 // about, and a last one waits for it.
 
+const doomed = step.Who + ` will be killed as soon as `
+
 func (t *topic) observedMomentActions() []step.Sentence {
-	const doomed = step.Who + ` will be killed as soon as `
 	return []step.Sentence{
 		step.Define(doomed+`it (sends|is sent) an? `+step.Frame, t.killAtFrame),
 		step.Define(doomed+`it announces a new config epoch`, t.killAtClaim),
@@ -62,7 +63,7 @@ func (t *topic) doom(subject string, watch func(m *cluster.Member, strike func()
 		d, ctx := &doom{member: m, killer: killer}, t.Ctx
 		stop, err := watch(m, func() { d.strike(ctx, true) })
 		if err == nil {
-			d.stop, t.doomed, t.Reusable = stop, append(t.doomed, d), false
+			d.stop, t.dooms, t.Reusable = stop, append(t.dooms, d), false
 			t.OnClose(stop)
 		}
 		return err
@@ -157,19 +158,19 @@ func (t *topic) killAtSavedReplica(subject, name string) error {
 
 // awaitKills waits for the moments of all doomed nodes. Whether these come is up to the server, so it is no check.
 func (t *topic) awaitKills(timeouts int) error {
-	doomed := t.doomed
-	if t.doomed = nil; len(doomed) == 0 {
+	dooms := t.dooms
+	if t.dooms = nil; len(dooms) == 0 {
 		return verdict.InvalidStep(`no node waits for a moment; begin with "node A will be killed as soon as ..."`)
 	}
 	isWaiting := func(d *doom) bool { return d.at.Load() == nil }
 	deadline := time.Now().Add(time.Duration(timeouts) * t.NodeTimeout)
-	for ; slices.ContainsFunc(doomed, isWaiting) && time.Now().Before(deadline); time.Sleep(confPoll) {
+	for ; slices.ContainsFunc(dooms, isWaiting) && time.Now().Before(deadline); time.Sleep(confPoll) {
 		if t.Ctx.Err() != nil {
 			return verdict.ErrInterrupted
 		}
 	}
 	var errs []error
-	for _, d := range doomed {
+	for _, d := range dooms {
 		d.strike(t.Ctx, false)
 		d.stop()
 		t.markDown([]*cluster.Member{d.member})

@@ -10,7 +10,7 @@ import (
 
 type topic struct {
 	*world.World
-	doomed []*doom
+	dooms []*doom
 }
 
 // Steps returns the steps for the scenario of w.
@@ -18,7 +18,7 @@ func Steps(w *world.World) step.Topic {
 	t := &topic{World: w}
 	return step.Topic{
 		Actions: slices.Concat(t.nodeFaultActions(), t.observedMomentActions(), t.diskFaultActions(),
-			t.networkFaultActions()),
+			t.networkFaultActions(), t.addressActions()),
 		Statements: slices.Concat(t.nodeFaultStatements(), t.networkFaultStatements()),
 	}
 }
