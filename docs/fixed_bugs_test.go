@@ -24,6 +24,7 @@ type bugArea struct {
 		Noticed              []string
 		None                 string // why nobody notices
 		Defect               string
+		Seen                 string // the real server on which the scenarios fail
 	}
 }
 
@@ -56,8 +57,10 @@ func TestMended(t *testing.T) {
 			if f.Defect != "" && !slices.Contains(defect.Names(), f.Defect) {
 				t.Errorf("%q: there is no defect %s", f.Fault, f.Defect)
 			}
-			if f.Defect == "" && slices.ContainsFunc(f.Noticed, func(id string) bool { return !isLater(cases, id) }) {
-				t.Errorf("%q: name the defect that does the same, and see the scenarios catch it", f.Fault)
+			if f.Defect == "" && f.Seen == "" &&
+				slices.ContainsFunc(f.Noticed, func(id string) bool { return !isLater(cases, id) }) {
+				t.Errorf("%q: name the defect or the server that does the same, and see the scenarios catch it",
+					f.Fault)
 			}
 			who := "nobody: " + f.None
 			for i, id := range f.Noticed {
@@ -96,7 +99,7 @@ candidates of Redis and Valkey had, and that are visible from outside. Scenarios
 of these scenarios, it may be an old release, or have the same bug.
 
 [features/fixed-bugs.yaml](../../features/fixed-bugs.yaml) has the same list with the change that fixed each bug, and the
-[defect](../defects.md) of the reference that does the same. The scenarios were seen to catch that defect; the old releases
-themselves were not run. Only bugs whose scenarios need a later version than Redis 7.2 have no defect, because the
-reference skips these scenarios by default.
+[defect](../defects.md) of the reference that does the same. The scenarios were seen to catch that defect, or to
+fail on the real server that the list names. Only bugs whose scenarios need a later version than Redis 7.2 have neither,
+because the reference skips these scenarios by default.
 `

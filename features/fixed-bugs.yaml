@@ -1,6 +1,7 @@
 # Bugs in cluster mode that releases of Redis and Valkey had, as far as they are visible from outside: what a server with the bug does, the first
 # release without it (`fixed`), the change that fixed it, and the scenarios that notice it. `defect` names the deliberate error of the reference that
-# does the same, and `none` says why no scenario notices the bug. docs/fixed-bugs.md is generated from this file.
+# does the same, or `seen` the real server on which the scenarios fail, and `none` says why no scenario notices the bug. A bug that Redis or Valkey
+# has fixed is required of all, whichever still has it. docs/generated/fixed-bugs.md is generated from this file.
 
 - about: Failover and elections
   faults:
@@ -32,11 +33,12 @@
     - {fixed: Valkey 8.0.0, change: "#634", fault: "lets primaries without slots declare a node failed", noticed: [failure/detection/7], defect: slotless-declare-failure}
     - {fixed: Valkey 8.0.0, change: "#885", fault: "lets the replica with the greatest offset take over although the offset belongs to an older replication history", none: "needs two replication histories in one election"}
     - {fixed: Valkey 8.0.5, change: "#1274", fault: "continues an election that has begun instead of the requested manual failover", noticed: [partition/frames/18], defect: second-handover-ignored}
-    - {fixed: Valkey 8.1.0, change: "#1305", fault: "refuses to vote in a manual failover if it recently voted for a replica of the same primary", none: "Redis still does, see bus/votes/5"}
-    - {fixed: Valkey 7.2.10, change: "#2178", fault: "always refuses to vote for a replica that knows an outdated epoch of its slots", none: "Redis still does, see bus/votes/9"}
+    - {fixed: Valkey 8.1.0, change: "#1305", fault: "refuses to vote in a manual failover if it recently voted for a replica of the same primary", noticed: [bus/votes/14, failure/again/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 7.2.10, change: "#2178", fault: "always refuses to vote for a replica that knows an outdated epoch of its slots", noticed: [bus/votes/9, bus/votes/15, failure/outdated/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.1.0, change: "#1009", fault: "waits for the timeout of an election whose epoch another primary has claimed", noticed: [failure/overtaken, failure/votes/2], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 8.1.4, change: "#2226", fault: "uses the rank of its last election in a manual failover, and starts late", none: "it costs half a second"}
     - {fixed: Valkey 9.0.0, change: "#2301", fault: "leaves the slots with a replaced primary if that reports the failover first", noticed: [partition/frames/22], defect: replaced-keeps-slots}
-    - {fixed: Valkey 9.0.0, change: "#2329", fault: "disconnects blocked clients when it is replaced, instead of redirecting them", none: "migration/blocked/4 accepts both"}
+    - {fixed: Valkey 9.0.0, change: "#2329", fault: "disconnects blocked clients when it is replaced, instead of redirecting them", noticed: [migration/blocked/4, migration/blocked/18, migration/blocked/19, migration/blocked/20], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 9.0.0, change: "#2734", fault: "sends two replies to a blocked client when it is replaced", noticed: [migration/blocked/1], defect: blocked-redirected-twice}
     - {fixed: Redis 3.0.0, change: "005f564eb", fault: "refuses a forced failover if its data is too old for an election", noticed: [failure/manual/13], defect: old-data-stop-force}
     - {fixed: Redis 3.0.0, change: "0f1f25784", fault: "does not retry an election that it has not won", noticed: [partition/frames/7], defect: election-never-retried}
@@ -254,10 +256,14 @@
     - {fixed: Valkey 8.0.0, change: "#564", fault: "answers CLUSTER SLOTS with outdated host names", noticed: [endpoints/hostname/1, endpoints/preferred/1], defect: topology-cached}
     - {fixed: Valkey 9.0.0, change: "#2283", fault: "keeps its old shard id when it is reset as a replica", none: "Redis still does"}
     - {fixed: Valkey 9.1.0, change: "#2852", fault: "starts with a nodes.conf that lists a node twice", none: "no scenario writes such a file"}
-    - {fixed: Valkey 9.1.0, change: "#3280", fault: "does not save immediately that a replica never takes over", none: "it is saved with the next change"}
+    - {fixed: Valkey 9.1.0, change: "#3280", fault: "does not save immediately that a replica never takes over", noticed: [endpoints/saved/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 9.1.0, change: "#3606", fault: "is not offered to clients as a replica until its primary has written something", noticed: [setup/unwritten/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.0.0, change: "#884", fault: "synchronizes in full when it is told to replicate its present primary", noticed: [setup/repeated/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 9.0.0, change: "#2636", fault: "never ends an atomic migration if hz is 1", noticed: [setup/timer/2], seen: Valkey 9.1.0 without the fix}
     - {fixed: Redis 7.0.0, change: "#9287", fault: "lists replicas without data in CLUSTER SLOTS", noticed: [setup/slots/4], defect: slots-list-blank}
     - {fixed: Redis 7.0.3, change: "#10898", fault: "refuses CLUSTER RESET without an argument", noticed: [setup/reset/1, basics/reset], defect: reset-needs-argument}
     - {fixed: Valkey 8.1.0, change: "#1563", fault: "does not count PUBLISH and SPUBLISH messages with a short header in CLUSTER INFO", noticed: [monitoring/messages/2], defect: published-not-counted}
     - {fixed: Valkey 8.0.0, change: "#581", fault: "caches CLUSTER SLOTS for TLS and plain-text clients together, with the ports for one of them", noticed: [secure/ports], defect: one-port-for-all}
-    - {fixed: Valkey 8.0.1, change: "#1072", fault: "crashes when a script calls CLUSTER SLOTS on a TLS connection", noticed: [secure/mended/1], defect: scripted-slots-crash}
-    - {fixed: Valkey 8.1.2, change: "#2186", fault: "sends others its previous port after CONFIG SET has changed it", none: "only the node itself shows the old port; endpoints/port/6 asks the others"}
+    - {fixed: Valkey 8.0.1, change: "#1063", fault: "crashes when a script calls CLUSTER SLOTS", noticed: [secure/mended/1], defect: scripted-slots-crash}
+    - {fixed: Valkey 8.0.1, change: "#1072", fault: "gives clients in plain text the TLS ports after a script of a client with TLS has called CLUSTER SLOTS", noticed: [secure/mended/2, secure/mended/3], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.1.2, change: "#2186", fault: "shows its previous port in its own replies after CONFIG SET has changed it", noticed: [endpoints/own/1, endpoints/own/2, endpoints/saved/2], seen: Valkey 9.1.0 without the fix}

@@ -162,6 +162,39 @@
       because: A replica that was moved to another shard measures the age of the data of its old shard, and takes over with that data
       source: https://github.com/redis/redis/pull/15680
       fault: Redis up to 8.8 and Valkey up to 9.1 elect a replica that has only the data of another shard
+    - &unvoted
+      ids: [bus/votes/14, failure/again/1]
+      because: The pause of two node timeouts between votes about one primary applies to manual failovers too
+      source: https://github.com/valkey-io/valkey/pull/1305
+      fault: Redis, and Valkey before 8.1, let a manual failover time out soon after another failover of the shard
+    - &untold
+      ids: [bus/votes/15, failure/outdated/1/1]
+      because: A primary that refuses a vote because of an outdated config epoch does not tell the replica the present one
+      source: https://github.com/valkey-io/valkey/pull/2178
+      fault: In Redis, a replica that has missed the last epoch of its primary never takes over
+    - &outrun
+      ids: [failure/overtaken, failure/votes/2]
+      because: A replica waits for the timeout of an election whose epoch another primary has claimed
+      source: https://github.com/valkey-io/valkey/pull/1009
+      fault: In Redis, and Valkey before 8.1, a shard stays down for four more node timeouts if two elections collide
+    - &dismissed
+      ids: [migration/blocked/4, migration/blocked/18, migration/blocked/19, migration/blocked/20]
+      because: A node that gets a new primary answers blocked clients with UNBLOCKED and closes their connections
+      source: https://github.com/valkey-io/valkey/pull/2329
+      fault: Redis, and Valkey before 9.0, disconnect blocked clients in a failover instead of redirecting them
+      until: "9.0"
+    - &unsaved
+      ids: [endpoints/saved/1/2]
+      because: The flag nofailover of another node is saved only with the next change
+      source: https://github.com/valkey-io/valkey/pull/3280
+      fault: Redis, and Valkey before 9.1, can forget in a restart that a replica never takes over
+      until: "9.1"
+    - &unwritten
+      ids: [setup/unwritten/1]
+      because: A replica with the offset 0 counts as loading, and that of a primary without writes stays 0 until its periodic PING
+      source: https://github.com/valkey-io/valkey/pull/3606
+      fault: Redis, and Valkey before 9.1, hide the replicas of a new primary from clients for up to ten seconds
+      until: "9.1"
 - profile: redis-6.0
   server: redis
   version: "6.0"
@@ -241,6 +274,21 @@
       because: A replica that moves to another primary keeps the subscribers of its old primary's slots, which never receive another message
       source: https://github.com/redis/redis/pull/12577
       fault: Redis 7.0 and 7.2 and Valkey 7.2 do not unsubscribe clients when a replica follows another primary
+    - *unvoted
+    - *untold
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - &oldport
+      ids: [endpoints/own/1/1, endpoints/own/2/1]
+      because: After CONFIG SET has changed a port, the node still shows the previous one for itself
+      source: https://github.com/valkey-io/valkey/pull/2186
+      fault: Redis 7.0 to 8.2 and Valkey before 8.1.2 give clients a port on which they no longer listen
+    - ids: [secure/mended/3]
+      because: CLUSTER SLOTS and NODES in a script do not look at the connection of the script's client
+      source: https://github.com/redis/redis/pull/12569
+      fault: Redis 7.0 gives the scripts of clients in plain text the ports for TLS
 - profile: redis-7.2
   server: redis
   version: "7.2"
@@ -302,6 +350,18 @@
       because: A nodes.conf in which a replica and its primary have different shard ids counts as damaged, and a restart at the wrong moment can write one
       source: https://github.com/redis/redis/pull/13428
       fault: Redis 7.2.0 to 7.2.6 and 7.4.0 to 7.4.1 do not start when the shard of a replica differs from its primary's
+    - *unvoted
+    - *untold
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - *oldport
+    - &oldaddress
+      ids: [endpoints/saved/2/4, endpoints/saved/2/5]
+      because: A node saves the address and port that it announces only with the next change
+      source: https://github.com/valkey-io/valkey/pull/2186
+      fault: Redis, and Valkey before 8.1.2, keep their previous address in their own nodes.conf
 - profile: redis-7.4
   server: redis
   version: "7.4"
@@ -345,6 +405,14 @@
         and an assertion fails
       source: https://github.com/redis/redis/pull/15094
       fault: Redis 7.4 to 8.6 crash when a transaction closes a subscriber of another slot
+    - *unvoted
+    - *untold
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - *oldport
+    - *oldaddress
 - profile: redis-8.x
   server: redis
   version: "8.0"
@@ -373,6 +441,14 @@
     - *othershard
     - *oldoffset
     - *killed
+    - *unvoted
+    - *untold
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - *oldport
+    - *oldaddress
 - profile: redis-8.4
   server: redis
   version: "8.4"
@@ -419,6 +495,13 @@
       because: Redis carries out one atomic migration at a time
       source: https://github.com/redis/redis/pull/14414
       otherwise: true
+    - *unvoted
+    - *untold
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - *oldaddress
 - profile: valkey-7.2
   server: valkey
   version: "7.2"
@@ -438,6 +521,13 @@
     - *othershard
     - *oldoffset
     - *deaf
+    - *unvoted
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - *oldport
+    - *oldaddress
 - profile: valkey-8
   server: valkey
   version: "8.0"
@@ -491,6 +581,13 @@
       fault: Valkey 8.0.0 and 8.0.1 do not answer UNSUBSCRIBE as clients expect
     - *otherslot
     - *othershard
+    - *unvoted
+    - *outrun
+    - *dismissed
+    - *unsaved
+    - *unwritten
+    - *oldport
+    - *oldaddress
 - profile: valkey-8.1
   server: valkey
   version: "8.1"
@@ -531,6 +628,9 @@
     - *otherslot
     - *othershard
     - *returning
+    - *dismissed
+    - *unsaved
+    - *unwritten
 - profile: valkey-9
   server: valkey
   version: "9.0"

@@ -68,19 +68,45 @@ Feature: Votes
 
   Rule: A primary does not vote for two replicas of the same primary within two node timeouts
 
-    @id:bus/votes/5 @must @core @needs:puppet
+    @id:bus/votes/5 @must @core @needs:puppet @needs:kill
     Scenario: A primary votes for a second replica of the same primary only after two node timeouts
       Given a cluster of 3 primaries
       And a puppet X joins as a replica of node B
       And a puppet Y joins as a replica of node B
-      When puppet X asks node A for its vote in the next epoch although its primary is up
+      And node B is killed
+      And within 5 node timeouts node A marks node B as "fail"
+      When puppet X asks node A for its vote in the next epoch
       Then within 1 node timeout node A has given puppet X 1 vote
-      When puppet Y asks node A for its vote in the next epoch although its primary is up
+      When puppet Y asks node A for its vote in the next epoch
       Then for 1 node timeout node A has given puppet Y 0 votes
-      When puppet Y asks node A for its vote in the next epoch although its primary is up
+      When puppet Y asks node A for its vote in the next epoch
       Then for 1 node timeout node A has given puppet Y 0 votes
-      When puppet Y asks node A for its vote in the next epoch although its primary is up
+      When puppet Y asks node A for its vote in the next epoch
       Then within 1 node timeout node A has given puppet Y 1 vote
+
+  Rule: A manual failover neither waits for an earlier vote about the same primary, nor delays a later one
+
+    @id:bus/votes/14 @must @needs:puppet @needs:config
+    Scenario Outline: A primary votes in <second> election right after <first> one about the same primary
+      With the long node timeout, a pause between the votes would last two minutes.
+
+      Given a cluster of 3 primaries
+      And a puppet X joins as a replica of node B
+      And a puppet Y joins as a replica of node B
+      And "cluster-node-timeout" is set to "60000" on node A
+      When puppet X sends node A <news before>
+      And puppet X asks node A for its vote in <first request>
+      Then within 2 node timeouts node A has given puppet X 1 vote
+      When puppet <replica> sends node A <news between>
+      And puppet <replica> asks node A for its vote in <second request>
+      Then within 2 node timeouts node A has given puppet <replica> <votes>
+
+      Examples:
+        | first        | second       | replica | votes   | news before               | news between              | first request                             | second request                            |
+        | a manual     | a manual     | Y       | 1 vote  | a ping                    | a ping                    | the next epoch although its primary is up | the next epoch although its primary is up |
+        | its manual   | a manual     | X       | 2 votes | a ping                    | a ping                    | the next epoch although its primary is up | the next epoch although its primary is up |
+        | an automatic | a manual     | Y       | 1 vote  | a fail frame about node B | a ping                    | the next epoch                            | the next epoch although its primary is up |
+        | a manual     | an automatic | Y       | 1 vote  | a ping                    | a fail frame about node B | the next epoch although its primary is up | the next epoch                            |
 
   Rule: Only primaries with slots vote
 
@@ -129,8 +155,20 @@ Feature: Votes
       When puppet X claims slots 10923-16383 with config epoch 2
       And puppet X asks node A for its vote in the next epoch although its primary is up
       Then for 1 node timeout node A has given puppet X 0 votes
+      And within 1 node timeout node A has sent puppet X an update about node C
       When puppet Y asks node A for its vote in the same epoch although its primary is up
       Then within 1 node timeout node A has given puppet Y 1 vote
+
+  Rule: A primary that refuses a vote because of an outdated claim sends the replica an UPDATE
+
+    @id:bus/votes/15 @must @needs:puppet
+    Scenario: A replica that asks with an earlier config epoch of its own primary is told the present one
+      Given a cluster of 3 primaries
+      And a puppet X joins as a replica of node B
+      When puppet X claims slots 5461-10922 with config epoch 1
+      And puppet X asks node A for its vote in the next epoch although its primary is up
+      Then within 2 node timeouts node A has sent puppet X an update: node B owns slots 5461-10922 with config epoch 2
+      And node A has given puppet X 0 votes
 
   Rule: A vote is saved to disk before it is sent
 

@@ -396,15 +396,25 @@ Feature: Failover
       And node C1 is resumed
       Then for 4 node timeouts node C1 is a replica
 
-    @id:failure/votes/2 @must @needs:kill
-    Scenario: When two primaries of five are killed, their replicas take over with different epochs
+    @id:failure/votes/2 @must @needs:kill @needs:proxy @needs:config
+    Scenario: When two primaries of five are killed, their replicas take over with different epochs, and without a timeout
+      The replicas begin together, and their requests are slow, so they may ask in the same epoch. With their long node
+      timeout, an election that has to time out costs four minutes.
+
       Given a cluster of 5 primaries with 1 replica each
+      And key "hello" holds "x"
+      And key "world" holds "x"
       And every replica is in sync
-      When nodes B, D are killed together
-      Then within 10 node timeouts every running node lists B1 as a primary
-      And within 10 node timeouts every running node lists D1 as a primary
+      And "cluster-replica-no-failover" is set to "yes" on nodes A1, C1
+      And "cluster-node-timeout" is set to "60000" on nodes A1, C1
+      And auth-req frames from nodes A1, C1 to every node take half a node timeout longer
+      When nodes A, C are killed together
+      And within 5 node timeouts every running node marks nodes A, C as "fail"
+      And "cluster-replica-no-failover" is set to "no" on nodes A1, C1
+      Then within 6 node timeouts every running node lists A1 as a primary
+      And within 4 node timeouts every running node lists C1 as a primary
       And within 3 node timeouts no two primaries that own slots have the same config epoch
-      And within 3 node timeouts every running node reports cluster_state "ok"
+      And within 3 node timeouts nodes B, D, E report cluster_state "ok"
 
     @id:failure/votes/5 @must @core @needs:kill @needs:pause @needs:restart @cmd:cluster-failover
     Scenario: A replica that has asked for votes still knows the epoch after a restart

@@ -40,14 +40,92 @@ Feature: Blocked clients
       Then within 5 node timeouts the answer is error "CLUSTERDOWN The cluster is down"
 
     @id:migration/blocked/4 @must @cmd:blpop @cmd:cluster-failover
-    Scenario: A blocked client gets an error when its node becomes a replica
+    Scenario: A blocked client gets MOVED when its node becomes a replica
       Given a cluster of 3 primaries with 1 replica each
       And every replica is in sync
       When a client sends "BLPOP hello 0" to node A and waits
       Then for 1 node timeout there is no answer yet
       When a client sends "CLUSTER FAILOVER" to node A1
-      Then within 5 node timeouts the answer is an error that begins with "UNBLOCKED" or "MOVED"
+      Then within 5 node timeouts the answer is error "MOVED 866 <A1.addr>"
       And a value written under "hello" on node A1 can be read there
+
+    @id:migration/blocked/18 @must @since:7.0 @cmd:cluster-failover
+    Scenario Outline: Clients in every blocking command get MOVED and stay connected when their node <event>
+      Given a cluster of 1 primary with 1 replica each
+      And "XGROUP CREATE {hello}s g 0 MKSTREAM" sent to node A gives simple "OK"
+      And every replica is in sync
+      When clients send to node A one after the other, and wait:
+        | client     | command                                         |
+        | blpop      | BLPOP hello 0                                   |
+        | brpop      | BRPOP hello {hello}2 0                          |
+        | brpoplpush | BRPOPLPUSH hello {hello}2 0                     |
+        | blmove     | BLMOVE hello {hello}2 LEFT RIGHT 0              |
+        | blmpop     | BLMPOP 0 1 hello LEFT                           |
+        | bzpopmin   | BZPOPMIN hello 0                                |
+        | bzpopmax   | BZPOPMAX hello 600                              |
+        | bzmpop     | BZMPOP 0 1 hello MIN                            |
+        | xread      | XREAD BLOCK 0 STREAMS {hello}s $                |
+        | xreadgroup | XREADGROUP GROUP g me BLOCK 0 STREAMS {hello}s > |
+      And a client sends "<request>" to node A1
+      Then within 5 node timeouts every node lists A as a replica of A1
+      And within 3 node timeouts the clients that wait are answered:
+        | answer                      | client     |
+        | error "MOVED 866 <A1.addr>" | blpop      |
+        | error "MOVED 866 <A1.addr>" | brpop      |
+        | error "MOVED 866 <A1.addr>" | brpoplpush |
+        | error "MOVED 866 <A1.addr>" | blmove     |
+        | error "MOVED 866 <A1.addr>" | blmpop     |
+        | error "MOVED 866 <A1.addr>" | bzpopmin   |
+        | error "MOVED 866 <A1.addr>" | bzpopmax   |
+        | error "MOVED 866 <A1.addr>" | bzmpop     |
+        | error "MOVED 866 <A1.addr>" | xread      |
+        | error "MOVED 866 <A1.addr>" | xreadgroup |
+      And clients send to node A:
+        | client     | command | reply         |
+        | blpop      | PING    | simple "PONG" |
+        | bzmpop     | PING    | simple "PONG" |
+        | xreadgroup | PING    | simple "PONG" |
+
+      Examples:
+        | event                           | request                   |
+        | hands over to its replica       | CLUSTER FAILOVER          |
+        | is replaced without being asked | CLUSTER FAILOVER TAKEOVER |
+
+    @id:migration/blocked/19 @must @since:7.0 @cmd:xread @cmd:readonly @cmd:cluster-replicate
+    Scenario: A client blocked on a replica gets MOVED and stays connected when the replica moves to another shard
+      Given a cluster of 2 primaries with 1 replica each
+      And every replica is in sync
+      When clients send to node A1:
+        | client | command                       | reply       |
+        | reader | READONLY                      | simple "OK" |
+        | reader | XREAD BLOCK 0 STREAMS hello $ | nothing yet |
+      And within 2 node timeouts INFO clients on node A1 says:
+        | field           | value |
+        | blocked_clients | 1     |
+      And a client sends "CLUSTER REPLICATE <B.id>" to node A1
+      Then clients send to node A1:
+        | client | command | reply                      |
+        | reader |         | error "MOVED 866 <A.addr>" |
+        | reader | PING    | simple "PONG"              |
+
+    @id:migration/blocked/20 @must @since:7.0 @cmd:xread @cmd:readonly @cmd:cluster-failover
+    Scenario: A client that may read from replicas goes on waiting when its node becomes one
+      Given a cluster of 1 primary with 1 replica each
+      And key "foo" holds "x"
+      And every replica is in sync
+      When a client sends the bytes "READONLY\r\n" to node A
+      Then the answer is simple "OK"
+      When the client sends the rest, "XREAD BLOCK 0 STREAMS hello $\r\n"
+      And within 2 node timeouts INFO clients on node A says:
+        | field           | value |
+        | blocked_clients | 1     |
+      And a client sends "CLUSTER FAILOVER" to node A1
+      Then within 5 node timeouts every node lists A as a replica of A1
+      And within 10 node timeouts INFO replication on node A says:
+        | field              | value |
+        | master_link_status | up    |
+      When a client sends "XADD hello 1-1 a b" to node A1
+      Then within 3 node timeouts the answer is array of 1
 
     @id:migration/blocked/5 @must @cmd:blpop
     Scenario: A blocked client is served when its key gets data

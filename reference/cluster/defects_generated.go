@@ -3244,8 +3244,11 @@ func (m *Machine) twinReceivePing(l *link, sender *Peer, f *bus.Frame) {
 		return
 	}
 	if sender != nil {
-		if !m.defects.Has(defect.NoFailoverFlagStays) || f.Flags.Has(bus.FlagNoFailover) {
-			m.setFlags(sender, f.Flags&bus.FlagNoFailover, bus.FlagNoFailover)
+		if sender.Flags.Has(bus.FlagNoFailover) != f.Flags.Has(bus.FlagNoFailover) {
+			if !m.defects.Has(defect.NoFailoverFlagStays) || f.Flags.Has(bus.FlagNoFailover) {
+				m.setFlags(sender, f.Flags&bus.FlagNoFailover, bus.FlagNoFailover)
+			}
+			m.save(false)
 		}
 		if f.Type == bus.TypePing && !m.defects.Has(defect.PingsKeepAddress) {
 			m.learnAddress(sender, l, f)
@@ -3334,7 +3337,9 @@ func (m *Machine) twinReceiveVoteRequest(sender *Peer, f *bus.Frame) {
 		}
 		return
 	}
-	sender.Primary.votedAt, sender.Primary.votedFor = m.now.Mono, sender
+	if sender.Primary.Failed() {
+		sender.Primary.votedAt, sender.Primary.votedFor = m.now.Mono, sender
+	}
 	if m.defects.Has(defect.VoteTimeByReplica) {
 		sender.Primary.votedAt, sender.votedAt = never, m.now.Mono
 	}
@@ -3398,6 +3403,7 @@ func (m *Machine) twinRefuseVote(sender *Peer, f *bus.Frame) string {
 		return "its primary is unknown"
 	case !primary.Failed() && !f.Message.Has(bus.ForceAck) && !m.defects.Has(defect.VoteAgainstLiving):
 		return "its primary is up"
+	case f.Message.Has(bus.ForceAck):
 	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime && !m.defects.Has(defect.VoteTwice) && !m.defects.Has(defect.VoteAgain):
 		return "voted about this primary not long ago"
 	case m.now.Mono-sender.votedAt < interval && m.defects.Has(defect.VoteTimeByReplica):

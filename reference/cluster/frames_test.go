@@ -106,8 +106,8 @@ func TestVoteRefusals(t *testing.T) {
 			return f
 		}},
 		{"voted about this primary not long ago", func(s *simulation) *bus.Frame {
-			s.hand(1, 6, s.voteRequest(6)) // another replica of the same primary
-			return s.voteRequest(3)
+			s.hand(1, 6, s.requestAfterFailure(6)) // another replica of the same primary
+			return s.requestAfterFailure(3)
 		}},
 		{"slot 0 has epoch 1 > reqConfigEpoch 0", func(s *simulation) *bus.Frame {
 			f := s.voteRequest(3)
@@ -148,6 +148,16 @@ func (s *simulation) voteRequest(from int) *bus.Frame {
 	f := s.frameFrom(from, bus.TypeAuthRequest)
 	f.CurrentEpoch = s.machine(1).CurrentEpoch() + 1
 	f.Message = bus.ForceAck
+	return f
+}
+
+// requestAfterFailure tells node 1 that node 0 has failed, and returns the request of an automatic election.
+func (s *simulation) requestAfterFailure(from int) *bus.Frame {
+	fail := s.frameFrom(from, bus.TypeFail)
+	fail.Failed = s.self(0).ID
+	s.hand(1, from, fail)
+	f := s.voteRequest(from)
+	f.Message = 0
 	return f
 }
 

@@ -72,7 +72,10 @@ func (m protocol) receivePing(l *link, sender *Peer, f *bus.Frame) {
 		return
 	}
 	if sender != nil {
-		m.setFlags(sender, f.Flags&bus.FlagNoFailover, bus.FlagNoFailover)
+		if sender.Flags.Has(bus.FlagNoFailover) != f.Flags.Has(bus.FlagNoFailover) {
+			m.setFlags(sender, f.Flags&bus.FlagNoFailover, bus.FlagNoFailover)
+			m.save(false)
+		}
 		if f.Type == bus.TypePing {
 			m.learnAddress(sender, l, f)
 		}

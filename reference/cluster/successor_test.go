@@ -54,19 +54,19 @@ func TestVotesAnytime(t *testing.T) {
 		options.VotesAnytime = anytime
 		simulateWith(t, options, 3, 2, func(s *simulation) {
 			s.pass(1000)
-			s.hand(1, 6, s.voteRequest(6))
-			notes := s.hand(1, 3, s.voteRequest(3))
+			s.hand(1, 6, s.requestAfterFailure(6))
+			notes := s.hand(1, 3, s.requestAfterFailure(3))
 			s.check(len(notes) == 1 && (notes[0].Kind == cluster.VoteGranted) == anytime, "noted %v", notes)
 		})
 	}
 }
 
-// TestVotesAgainForTheSameReplica: a replica of Valkey starts a new election after a second CLUSTER FAILOVER.
+// TestVotesAgainForTheSameReplica: a replica starts a new election when its first one was overtaken.
 func TestVotesAgainForTheSameReplica(t *testing.T) {
 	simulate(t, 3, 2, func(s *simulation) {
 		s.pass(1000)
-		s.hand(1, 3, s.voteRequest(3))
-		notes := s.hand(1, 3, s.voteRequest(3))
+		s.hand(1, 3, s.requestAfterFailure(3))
+		notes := s.hand(1, 3, s.requestAfterFailure(3))
 		s.check(len(notes) == 1 && notes[0].Kind == cluster.VoteGranted, "noted %v", notes)
 	})
 }

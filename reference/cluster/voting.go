@@ -10,7 +10,7 @@ import (
 // The voter's side of an election (docs/protocol/elections.md).
 
 // voteInterval is the number of node timeouts between votes for two replicas of the same primary. The replica that we
-// voted for may ask again at once: those of Valkey do after a second CLUSTER FAILOVER.
+// voted for may ask again at once. Manual failovers neither wait for the interval nor begin one.
 const voteInterval = 2
 
 // receiveVoteRequest votes for the requesting replica or refuses (clusterSendFailoverAuthIfNeeded). The vote is on disk
@@ -32,7 +32,9 @@ func (m protocol) receiveVoteRequest(sender *Peer, f *bus.Frame) {
 		}
 		return
 	}
-	sender.Primary.votedAt, sender.Primary.votedFor = m.now.Mono, sender
+	if sender.Primary.Failed() {
+		sender.Primary.votedAt, sender.Primary.votedFor = m.now.Mono, sender
+	}
 	m.lastVoteEpoch = m.currentEpoch
 	m.save(true)
 	m.note(VoteGranted, sender, m.currentEpoch, "")
@@ -55,6 +57,7 @@ func (m protocol) refuseVote(sender *Peer, f *bus.Frame) string {
 		return "its primary is unknown"
 	case !primary.Failed() && !f.Message.Has(bus.ForceAck):
 		return "its primary is up"
+	case f.Message.Has(bus.ForceAck):
 	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime:
 		return "voted about this primary not long ago"
 	}

@@ -33,7 +33,9 @@ func (c *cron) tick(n *Node) {
 	if n.engine.Defects.Has(defect.ReplicasPingedSeldom) {
 		period *= 10
 	}
-	if now-c.pingedAt >= period {
+	// A replica with the offset 0 counts as loading, and is left out of CLUSTER SLOTS.
+	unwritten := n.machine != nil && n.engine.Following() > 0 && n.source.Offset() == 0
+	if now-c.pingedAt >= period || unwritten {
 		c.pingedAt = now
 		n.engine.PingReplicas()
 	}

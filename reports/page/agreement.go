@@ -47,9 +47,9 @@ func realIf(known bool) role {
 // difference is a disagreement between targets about a scenario, in a few words and in a sentence.
 type difference struct{ Short, Text string }
 
-// differences compares scenario, reference, real servers and candidates. Real servers are right by definition. If the
-// reference differs from all of them, it is wrong; if they differ from each other, the scenario needs a version tag; if
-// none of them passes, the scenario itself is in doubt.
+// differences compares scenario, reference, real servers and candidates. Real servers are right, except for their known
+// faults. If the reference differs from all of them, it is wrong; if they differ from each other, the scenario needs a
+// version tag; if none of them passes, the scenario itself is in doubt.
 func differences(outcomes []*outcome) []difference {
 	var does, doesNot [realServer + 1][]string
 	for _, o := range outcomes {

@@ -3,7 +3,6 @@ package engine
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
-	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
@@ -90,18 +89,15 @@ func (e *Engine) recheckKeys(s *Session) {
 	e.in(s.database, func() { s.wait.recheckAt = s.wait.keys.again() })
 }
 
-// unblockAll unblocks all clients with an error, because we became a replica or follow another primary
-// (disconnectAllBlockedClients).
+// unblockAll unblocks clients with an error, because we became a replica or follow another primary. In a cluster, those
+// that wait for keys are redirected instead, and readers that we still serve go on waiting.
 func (e *Engine) unblockAll() {
 	for _, s := range append([]*Session(nil), e.blocked...) {
 		if s.wait.stays || e.Defects.Has(defect.WaitOutlivesRole) && s.wait.keys == nil ||
 			e.Defects.Has(defect.WaitersOutliveRole) && s.wait.keys != nil {
 			continue
 		}
-		if e.Cluster != nil && e.Differs(release.BlockedClientsRedirected) {
-			if s.wait.keys != nil {
-				e.redirectWait(s)
-			}
+		if e.Cluster != nil && s.wait.keys != nil && (e.redirectWait(s) || !s.wait.keys.cmd.Flags.Has(Write)) {
 			continue
 		}
 		s.lateReply().Error(errUnblocked)

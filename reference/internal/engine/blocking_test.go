@@ -173,7 +173,7 @@ func TestBecomingReplicaSendsBlockedClientsAway(t *testing.T) {
 	}
 }
 
-func TestChangingPrimarySendsBlockedClientsAway(t *testing.T) {
+func TestChangingPrimaryKeepsReadersThatAreStillServed(t *testing.T) {
 	b := newBench(t, testSetup{})
 	b.BecomeReplica()
 	s := b.client()
@@ -181,7 +181,7 @@ func TestChangingPrimarySendsBlockedClientsAway(t *testing.T) {
 	s.Reply.Buf = nil
 	b.execute(s, "XREAD", "BLOCK", "0", "STREAMS", "k", "$")
 	b.ChangePrimary()
-	if got := string(s.Reply.Buf); got != "-"+errUnblocked+"\r\n" || !slices.Contains(b.host.disconnected, s) {
+	if got := string(s.Reply.Buf); got != "" || !s.wait.blocked || len(b.host.disconnected) > 0 {
 		t.Errorf("reply %q, %d disconnected", got, len(b.host.disconnected))
 	}
 }
@@ -212,18 +212,15 @@ func TestCloseForgetsTheSession(t *testing.T) {
 	}
 }
 
-// TestWaitsOutliveTheRole: in Valkey 9, clients blocked on keys stay blocked after a change of role until another node
-// has the slot.
-func TestWaitsOutliveTheRole(t *testing.T) {
-	for release, want := range map[string]bool{"valkey-9.0": true, "valkey-8.1": false} {
-		b := newBench(t, testSetup{options: map[string]string{"compatibility": release}})
-		s := b.client()
-		if got := b.execute(s, "BLPOP", "l", "0"); got != Blocked {
-			t.Fatal(got)
-		}
-		b.BecomeReplica()
-		if s.wait.blocked != want {
-			t.Errorf("%s: the client waits on: %v", release, s.wait.blocked)
-		}
+// TestNoWriterWaitsOnAReplica: if there is no node to redirect it to, it must not stay and pop what the primary sends.
+func TestNoWriterWaitsOnAReplica(t *testing.T) {
+	b := newBench(t, testSetup{})
+	s := b.client()
+	if got := b.execute(s, "BLPOP", "l", "0"); got != Blocked {
+		t.Fatal(got)
+	}
+	b.BecomeReplica()
+	if got := string(s.Reply.Buf); s.wait.blocked || got != "-"+errUnblocked+"\r\n" {
+		t.Errorf("reply %q, still blocked: %v", got, s.wait.blocked)
 	}
 }

@@ -12,7 +12,6 @@ const (
 	BitCountChecksFirst      = Redis74 | Valkey80 // its arguments, before it looks for the key
 	BitCountWithoutEnd       = Valkey80           // a range may have only its start
 	BitopDiff                = Redis82            // DIFF, DIFF1, ANDOR, ONE
-	BlockedClientsRedirected = Valkey90           // when the node becomes a replica; otherwise they get an error
 	BlockedRequestsRestart   = Redis72 | Valkey72 // from the beginning, when they are served
 	ClientKillMaxAge         = Redis74 | Valkey80 // and the field watch of CLIENT LIST
 	ClientListIOThread       = Redis80            // the field io-thread

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -128,6 +129,7 @@ func fieldsOf(l wire.NodeLine) map[string]wire.Value {
 		"address": bulk(net.JoinHostPort(l.Host, strconv.Itoa(l.Port)) + "@" + strconv.Itoa(l.BusPort)),
 		"epoch":   {Kind: wire.Integer, Text: strconv.FormatUint(l.ConfigEpoch, 10)}, "link": bulk(link),
 		"ping-sent": {Kind: wire.Integer, Text: strconv.FormatInt(l.PingSent, 10)},
+		"flags":     bulk(strings.Join(l.Flags, ",")),
 	}
 	if l.Hostname != "" {
 		fields["hostname"] = bulk(l.Hostname)

@@ -1,0 +1,96 @@
+@area:failure
+Feature: Failovers that must not get stuck
+  An election that fails leaves a shard down, or its writes paused. Where a scenario gives a node a timeout of a minute,
+  waiting for any timeout takes minutes, which no busy machine explains.
+  Source: the changes of Redis and Valkey that features/fixed-bugs.yaml names.
+
+  Rule: A replica begins a new election at once when a primary has claimed the epoch of its election, or a later one
+
+    @id:failure/overtaken/1 @must @needs:proxy @needs:kill @needs:config
+    Scenario Outline: A replica whose election is overtaken by <request> in another shard tries again at once
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And "cluster-node-timeout" is set to "60000" on node B1
+      And auth-req frames from node B1 to every node are lost
+      When node B is killed
+      And within 8 node timeouts node B1 has sent node A an auth-req
+      And within 2 node timeouts node B1 has sent node C an auth-req
+      And within 3 node timeouts CLUSTER INFO on every running node says:
+        | field                 | value |
+        | cluster_current_epoch | 7     |
+      And all network faults are removed
+      And a client sends "<request>" to node <node>
+      Then within 6 node timeouts every running node lists B1 as a primary
+
+      Examples:
+        | request                   | node |
+        | CLUSTER FAILOVER          | C1   |
+        | CLUSTER FAILOVER TAKEOVER | C1   |
+        | CLUSTER BUMPEPOCH         | A    |
+
+    @id:failure/overtaken/2 @must @needs:puppet @needs:kill @needs:config
+    Scenario: A replica tries again at once when another primary has won the very epoch of its election
+      Given a cluster of 1 primary with 1 replica each
+      And every replica is in sync
+      And a puppet X joins
+      And a puppet Y joins
+      And puppet X claims slot 0 with config epoch 10
+      And puppet Y claims slot 1 with config epoch 11
+      And within 1 node timeout every node names Y as the owner of slot 1
+      And "cluster-node-timeout" is set to "60000" on node A1
+      When node A is killed
+      And puppet X sends node A1 a fail frame about node A
+      And within 5 node timeouts node A1 has sent puppet X an auth-req
+      And within 1 node timeout node A1 has sent puppet Y an auth-req
+      And puppet X votes for everybody
+      And puppet Y votes for everybody
+      And puppet X claims slot 0 with config epoch 12
+      Then within 5 node timeouts node A1 gives node A1 config epoch 13
+
+  Rule: A primary that refuses a vote because of an outdated claim sends the replica an UPDATE
+
+    @id:failure/outdated/1 @must @slow @needs:proxy @needs:kill
+    Scenario Outline: A replica takes over although it has missed that its primary <change>
+      Its first election may be refused, and the second one begins four node timeouts later.
+
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And all frames from node A to node A1 are lost
+      When <step>
+      And within 3 node timeouts nodes B, C give node <winner> config epoch 7
+      And node A is killed
+      And all network faults are removed
+      Then within 15 node timeouts every running node names A1 as the owner of slot 866
+
+      Examples:
+        | change           | step                                               | winner |
+        | took a new epoch | a client sends "CLUSTER BUMPEPOCH" to node A       | A      |
+        | gained a slot    | slots 5461-5461 are moved from node B to node A    | A      |
+        | gave a slot away | slots 0-0 are moved from node A to node B          | B      |
+
+  Rule: A manual failover neither waits for an earlier vote about the same primary, nor delays a later one
+
+    @id:failure/again/1 @must @needs:config @cmd:cluster-failover
+    Scenario Outline: A shard fails over three times in a row by <request>
+      Given a cluster of 3 primaries with 1 replica each
+      And key "hello" holds "x"
+      And every replica is in sync
+      And "cluster-node-timeout" is set to "60000" on nodes B, C
+      When a client sends "<request>" to node A1
+      Then within 5 node timeouts every node lists A as a replica of A1
+      And within 10 node timeouts INFO replication on node A says:
+        | field              | value |
+        | master_link_status | up    |
+      When a client sends "<request>" to node A
+      Then within 5 node timeouts every node lists A1 as a replica of A
+      And within 10 node timeouts INFO replication on node A1 says:
+        | field              | value |
+        | master_link_status | up    |
+      When a client sends "<request>" to node A1
+      Then within 5 node timeouts every node lists A as a replica of A1
+      And "GET hello" sent to node A1 gives bulk "x"
+
+      Examples:
+        | request                |
+        | CLUSTER FAILOVER       |
+        | CLUSTER FAILOVER FORCE |
