@@ -17,7 +17,7 @@ endif
 export CGO_ENABLED := $(if $(RACE),1,0)
 export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
 
-.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers bench-smoke benchcmp speed test test-all pages dist race cover lint histories storm soak fuzz bin linux image bench-image control-image clean tools
+.PHONY: help core conformance publish-conformance publish-versions defects bench publish-bench publish-peers publish-zone bench-smoke benchcmp speed test test-all pages dist race cover lint histories storm soak fuzz bin linux image bench-image control-image clean tools
 
 # Packages with goroutines. The rest of the reference has none, which TestWalls checks.
 CONCURRENT = . ./reference ./reference/server ./reference/cli ./reference/control/... ./internal/faultapi ./steps/... ./compose/... ./bench/... ./reports/...
@@ -50,7 +50,7 @@ pages: bin ## make the pages of the published runs, in reports/out/published
 	for run in conformance versions; do \
 		bin/clusterspec merge --out $(OUT)/published/$$run reports/published/$$run/report.json.gz >/dev/null || test $$? -le 2 || exit; \
 	done
-	for run in bench-peers bench-redis-7.0 bench-atomic; do \
+	for run in $(notdir $(wildcard reports/published/bench-*)); do \
 		mkdir -p $(OUT)/published/$$run && cp reports/published/$$run/bench.json $(OUT)/published/$$run/ && \
 		bin/clusterspec bench page $(OUT)/published/$$run/bench.json || exit; \
 	done
@@ -71,6 +71,12 @@ publish-peers: bin ## update reports/published/bench-peers; needs an idle machin
 		--workload get,set --sweep=false --duration 20s --figures peak --out $(OUT)/peers
 	mkdir -p reports/published/bench-peers
 	cp $(OUT)/peers/bench.json $(OUT)/peers/summary.md reports/published/bench-peers/
+
+publish-zone: bin ## update reports/published/bench-zone and its table in docs/speed.md; needs the same as publish-peers
+	PATH="$$PWD/bin:$$PATH" clusterspec bench $(PEERS) --target reference --part change --zone-only --out $(OUT)/zone $(ARGS)
+	mkdir -p reports/published/bench-zone
+	cp $(OUT)/zone/bench.json $(OUT)/zone/summary.md reports/published/bench-zone/
+	$(GO) test ./docs -run Speed -update
 
 speed: ## compare the reference with redis-server, and list the goals it reaches (docs/speed.md)
 	$(GO) run $(if $(ARGS),./bench/speed $(ARGS),. bench --goals --out $(OUT)/goals $(TARGETS))

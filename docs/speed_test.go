@@ -2,6 +2,7 @@ package docs_test
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +18,7 @@ const (
 	publishedPeers     = "../reports/published/bench-peers/bench.json"
 	publishedBenchmark = "../reports/published/bench-redis-7.0/bench.json"
 	publishedAtomic    = "../reports/published/bench-atomic/bench.json"
+	publishedZone      = "../reports/published/bench-zone/bench.json"
 )
 
 // speedBegins is the line before each table of the published benchmarks.
@@ -47,6 +49,24 @@ func TestSpeed(t *testing.T) {
 	goldenParts(t, "../README.md", speedBegins, short)
 	goldenParts(t, "speed.md", speedBegins, closed, open, serversTable(peers), runTable(peers), figuresTable(t, whole),
 		runTable(whole), runTable(atomic), serversTable(atomic))
+}
+
+// TestSpeedOfRecovery checks the table of speed.md about the loss of a zone.
+func TestSpeedOfRecovery(t *testing.T) {
+	text := "No run is published yet.\n"
+	if _, err := os.Stat(publishedZone); err == nil {
+		r := published(t, publishedZone)
+		text = head(append([]string{"shards"}, result.ZoneHead...)...)
+		for _, z := range r.Zones {
+			for _, cells := range z.Rows() {
+				text += row(append([]string{fmt.Sprint(z.Shards)}, cells...)...)
+			}
+		}
+		text += fmt.Sprintf("\nThe node timeout is %d ms. [The run](../reports/published/bench-zone/summary.md):\n\n%s",
+			r.Zones[0].NodeTimeoutMillis, runTable(r))
+	}
+	const begins = "<!-- made from the published loss of a zone by go test ./docs -run Speed -update -->\n"
+	goldenParts(t, "speed.md", begins, text)
 }
 
 func published(t *testing.T, path string) *result.Result {

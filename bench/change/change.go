@@ -1,6 +1,7 @@
 // Package change measures what clients notice while a cluster changes. Reads and writes arrive in an open loop while
 // slots move, a primary is killed, its replica takes over, the old primary returns, and all nodes are restarted one by
-// one. Latencies, errors and outages are recorded on the same clock as these events.
+// one. Latencies, errors and outages are recorded on the same clock as these events. It also measures how
+// clusters recover from the loss of a zone.
 package change
 
 import (
@@ -29,11 +30,18 @@ type Options struct {
 	NodeTimeout time.Duration
 	// Steady is the pause between changes.
 	Steady time.Duration
+	// ZoneShards are the sizes of the clusters that lose a zone. 0 stands for as many shards as the machine holds.
+	ZoneShards []int
+	// ZoneTrials is the number of clusters of each size and target; 0: no zone is lost.
+	ZoneTrials int
+	// ZoneOnly leaves out the timeline.
+	ZoneOnly bool
 }
 
 // DefaultOptions are a moderate load, since the topic is pauses, not throughput.
 func DefaultOptions() Options {
-	return Options{Seed: 1, RatePerSecond: 2000, NodeTimeout: 2 * time.Second, Steady: 3 * time.Second}
+	return Options{Seed: 1, RatePerSecond: 2000, NodeTimeout: 2 * time.Second, Steady: 3 * time.Second,
+		ZoneShards: []int{6, 30, 0}, ZoneTrials: 3}
 }
 
 // Validate checks the options.
@@ -45,7 +53,7 @@ func (o Options) Validate() error {
 		return fmt.Errorf("node timeout %v, pause between changes %v: use at least %v and 1s", o.NodeTimeout,
 			o.Steady, minNodeTimeout)
 	}
-	return nil
+	return o.validateZone()
 }
 
 const minNodeTimeout = 200 * time.Millisecond
@@ -53,7 +61,11 @@ const minNodeTimeout = 200 * time.Millisecond
 // Estimate is the approximate duration.
 func (o Options) Estimate() time.Duration {
 	const forming, rolling = 6 * time.Second, 15 * time.Second
-	return time.Duration(len(o.Targets)) * (forming + rolling + 7*o.Steady + 4*o.NodeTimeout)
+	each := o.estimateZone()
+	if !o.ZoneOnly {
+		each += forming + rolling + 7*o.Steady + 4*o.NodeTimeout
+	}
+	return time.Duration(len(o.Targets)) * each
 }
 
 const (
@@ -71,7 +83,7 @@ const (
 // the unfinished timeline and returns no error.
 func Measure(ctx context.Context, o Options, starting func(name string), done func(result.Timeline)) error {
 	for _, spec := range o.Targets {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || o.ZoneOnly {
 			return nil
 		}
 		starting("cluster changes on " + spec)

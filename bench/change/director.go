@@ -39,7 +39,7 @@ func (d *director) play(ctx context.Context) error {
 		{"rolling restart", d.restartAll, false},
 		{"steady again", d.rest, false},
 	} {
-		if phase.elects && !d.hasElections(ctx) {
+		if phase.elects && !hasElections(ctx, d.server) {
 			continue
 		}
 		d.phases = append(d.phases, result.Phase{Name: phase.name, FromMillis: d.now()})
@@ -55,11 +55,11 @@ func (d *director) play(ctx context.Context) error {
 }
 
 // hasElections reports whether a replica can take over by itself, which needs Redis's cluster bus or one like it.
-func (d *director) hasElections(ctx context.Context) bool {
-	if !target.IsGiven(d.server.Cluster) {
+func hasElections(ctx context.Context, s *rig.Server) bool {
+	if !target.IsGiven(s.Cluster) {
 		return true
 	}
-	info, _ := rig.Info(ctx, d.server.Addrs[0], "CLUSTER", "INFO") // the next phase reports an error
+	info, _ := rig.Info(ctx, s.Addrs[0], "CLUSTER", "INFO") // the next request reports an error
 	sent := info["cluster_stats_messages_sent"]
 	return sent != "" && sent != "0"
 }

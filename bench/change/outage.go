@@ -46,7 +46,7 @@ const (
 func (w *prober) probe(ctx context.Context) (outages []result.Outage) {
 	defer w.disconnect()
 	var refused error
-	key, lastGood, turn := w.key(), time.Now(), 0
+	key, lastGood, turn := keyIn(w.slots), time.Now(), 0
 	for ctx.Err() == nil {
 		err := w.write(ctx, key)
 		switch now := time.Now(); {
@@ -71,10 +71,10 @@ func (w *prober) probe(ctx context.Context) (outages []result.Outage) {
 	return outages
 }
 
-// key is a key in the last slot of the range, which is never moved.
-func (w *prober) key() string {
+// keyIn is a key in the last slot of a range, which is never moved.
+func keyIn(slots wire.SlotRange) string {
 	for i := 0; ; i++ {
-		if key := fmt.Sprint("watched:", i); wire.SlotOf(key) == w.slots.To {
+		if key := fmt.Sprint("watched:", i); wire.SlotOf(key) == slots.To {
 			return key
 		}
 	}

@@ -43,7 +43,8 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 			"serving    throughput in closed loops, latency in open loops at fixed rates, and latency by rate\n" +
 			"figures    slot lookup, redirections, keys moved per second, cluster queries with 6, 50 and 500 nodes,\n" +
 			"           memory of keys, connections and a full sync, system calls, round trips, and go-redis\n" +
-			"change     latency and outages during slot migration, a failover and a rolling restart\n" +
+			"change     latency and outages during slot migration, a failover and a rolling restart;\n" +
+			"           the recovery when a third of the primaries die at once, as in the loss of a zone\n" +
 			"growth     the cost of a node, a key and a connection as their number grows\n\n" +
 			"All targets are compared with the first one, in slices of 50 ms or in alternating trials.\n" +
 			"The first one is also compared with itself; differences below that noise, or below 3 %, are\n" +
@@ -95,6 +96,10 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 	flags.Float64Var(&c.RatePerSecond, "rate", c.RatePerSecond, "change: request rate per second")
 	flags.DurationVar(&c.NodeTimeout, "node-timeout", c.NodeTimeout, "change: cluster-node-timeout")
 	flags.DurationVar(&c.Steady, "steady", c.Steady, "change: pause after each change")
+	flags.IntSliceVar(&c.ZoneShards, "zone-shards", c.ZoneShards,
+		"change: sizes of the clusters that lose a zone; 0 is as many shards as the cores and the memory hold")
+	flags.IntVar(&c.ZoneTrials, "zone-trials", c.ZoneTrials, "change: losses of a zone for each size and target")
+	flags.BoolVar(&c.ZoneOnly, "zone-only", false, "change: measure only the loss of a zone")
 	w := &o.Growth
 	flags.IntSliceVar(&w.Nodes, "grow-nodes", w.Nodes, "growth: sizes of clusters")
 	flags.IntSliceVar(&w.Keys, "grow-keys", w.Keys, "growth: numbers of keys")

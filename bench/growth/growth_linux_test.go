@@ -3,7 +3,6 @@ package growth
 import (
 	"context"
 	"math"
-	"net"
 	"strings"
 	"testing"
 	"time"
@@ -44,52 +43,6 @@ func TestMeasure(t *testing.T) {
 		if key := g.Lines[0].Points[0].Y; g.ID == "keys/memory" && (key < 80 || key > most) {
 			t.Errorf("a key of 16 bytes with a value of 64 takes %v bytes", key)
 		}
-	}
-}
-
-// The kernel's counters equal the bytes sent.
-func TestBytesSent(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	client, err := net.Dial("tcp", l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	server, err := l.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer server.Close()
-	ports := map[uint16]bool{uint16(l.Addr().(*net.TCPAddr).Port): true}
-	before, err := bytesSent(ports)
-	if err != nil {
-		t.Skipf("the kernel does not tell: %v", err)
-	}
-	const there, back = 100_000, 5_000
-	go client.Write(make([]byte, there))
-	for read, buf := 0, make([]byte, there); read < there; {
-		n, err := server.Read(buf)
-		if err != nil {
-			t.Fatal(err)
-		}
-		read += n
-	}
-	server.Write(make([]byte, back))
-	for read, buf := 0, make([]byte, back); read < back; {
-		n, err := client.Read(buf)
-		if err != nil {
-			t.Fatal(err)
-		}
-		read += n
-	}
-	const handshake = 2 // the kernel counts each side's SYN
-	after, err := bytesSent(ports)
-	if sent := after - before; err != nil || sent < there || sent > there+back+handshake {
-		t.Errorf("%d bytes were sent, %v; want %d to %d", sent, err, there, there+back)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/clusterspec/clusterspec/bench/duet"
+	"github.com/clusterspec/clusterspec/bench/internal/usage"
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/rig"
 )
@@ -40,11 +40,8 @@ func watchIdle(ctx context.Context, s *subject, nodes int) (_ []float64, err err
 	}
 	defer func() { err = errors.Join(err, server.Close()) }()
 	s.name = server.Name
-	ports := make(map[uint16]bool)
-	for _, n := range server.Cluster.Nodes() {
-		ports[uint16(n.BusPort())] = true
-	}
-	before, err := readUsage(server, ports)
+	all := func(int) bool { return true }
+	before, err := usage.Read(server, all)
 	if err != nil {
 		return nil, err
 	}
@@ -54,31 +51,11 @@ func watchIdle(ctx context.Context, s *subject, nodes int) (_ []float64, err err
 		return nil, context.Cause(ctx)
 	case <-time.After(idleDuration):
 	}
-	after, err := readUsage(server, ports)
+	after, err := usage.Read(server, all)
 	if err != nil {
 		return nil, err
 	}
 	nodeSeconds := time.Since(begun).Seconds() * float64(nodes)
-	return []float64{float64(after.bytes-before.bytes) / nodeSeconds, float64(after.cpu-before.cpu) / nodeSeconds}, nil
-}
-
-// usage is what a cluster has used so far.
-type usage struct {
-	bytes uint64
-	cpu   time.Duration
-}
-
-func readUsage(s *rig.Server, ports map[uint16]bool) (now usage, err error) {
-	for i := range s.Addrs {
-		if s.PID(i) == 0 {
-			return usage{}, errors.New("the nodes are not local processes")
-		}
-		cpu, err := duet.ProcessCPU(s.PID(i))()
-		if err != nil {
-			return usage{}, err
-		}
-		now.cpu += cpu
-	}
-	now.bytes, err = bytesSent(ports)
-	return now, err
+	bytes, cpu := after.Since(before)
+	return []float64{float64(bytes) / nodeSeconds, float64(cpu) / nodeSeconds}, nil
 }

@@ -54,7 +54,7 @@ type Options struct {
 const (
 	PartServing = "serving" // throughput and latency of requests
 	PartFigures = "figures" // redirections, migration, cluster queries, memory
-	PartChange  = "change"  // latency and outages during migrations, failovers and restarts
+	PartChange  = "change"  // latency and outages during migrations, failovers and restarts; the loss of a zone
 	PartGrowth  = "growth"  // costs by number of nodes, keys and connections
 )
 
@@ -136,7 +136,7 @@ func (o Options) growth() growth.Options {
 	return o.Growth
 }
 
-// Listener receives the progress of a run.
+// Listener receives the progress of a run. If it has a method Zone(*result.Zone), it receives those too.
 type Listener interface {
 	// Starting is called before each measurement, with the elapsed time and the estimate for the whole run.
 	Starting(name string, elapsed, estimate time.Duration)
@@ -205,10 +205,20 @@ func (m *measurement) figures(ctx context.Context) error {
 }
 
 func (m *measurement) change(ctx context.Context) error {
-	return change.Measure(ctx, m.options.change(), m.starting, func(t result.Timeline) {
+	err := change.Measure(ctx, m.options.change(), m.starting, func(t result.Timeline) {
 		m.result.Timelines = append(m.result.Timelines, t)
 		m.listen.Timeline(&t)
 	})
+	if err != nil {
+		return err
+	}
+	change.MeasureZones(ctx, m.options.change(), m.starting, func(z result.Zone) {
+		m.result.Zones = append(m.result.Zones, z)
+		if listen, can := m.listen.(interface{ Zone(*result.Zone) }); can {
+			listen.Zone(&z)
+		}
+	})
+	return nil
 }
 
 func (m *measurement) growth(ctx context.Context) error {

@@ -22,6 +22,7 @@ func (c *Console) Starting(name string, elapsed, estimate time.Duration) {
 func (c *Console) Series(s *result.Series)     { WriteSeries(c.Text, s) }
 func (c *Console) Figures(f []result.Figure)   { WriteFigures(c.Text, f) }
 func (c *Console) Timeline(t *result.Timeline) { WriteTimeline(c.Text, t) }
+func (c *Console) Zone(z *result.Zone)         { writeZone(c.Text, z) }
 func (c *Console) Growths(g []result.Growth)   { WriteGrowths(c.Text, g) }
 
 // WriteSeries formats a series for a terminal.
@@ -74,6 +75,15 @@ func WriteTimeline(w io.Writer, t *result.Timeline) error {
 		fmt.Fprintln(w, "  "+note)
 	}
 	return nil
+}
+
+func writeZone(w io.Writer, z *result.Zone) error {
+	fmt.Fprintf(w, "\n%s: median (range)\n", z.Title())
+	err := align(w, "  ", append([][]string{result.ZoneHead}, z.Rows()...))
+	for _, note := range z.Notes() {
+		fmt.Fprintln(w, "  "+note)
+	}
+	return err
 }
 
 // WriteGrowths formats growths for a terminal.

@@ -47,6 +47,9 @@ func Summary(r *result.Result) string {
 	for i := range r.Timelines {
 		writeTimelineMarkdown(&b, &r.Timelines[i])
 	}
+	for i := range r.Zones {
+		writeZoneMarkdown(&b, &r.Zones[i])
+	}
 	for i := range r.Growths {
 		g := &r.Growths[i]
 		fmt.Fprintf(&b, "\n## As %s grow: %s\n\n", g.X, g.Title)
@@ -140,6 +143,17 @@ func writeTimelineMarkdown(b *strings.Builder, t *result.Timeline) {
 		fmt.Fprintf(b, "| %s |\n", strings.Join(phaseCells(&t.Phases[i]), " | "))
 	}
 	for _, note := range t.Notes() {
+		fmt.Fprintf(b, "\n%s\n", note)
+	}
+}
+
+func writeZoneMarkdown(b *strings.Builder, z *result.Zone) {
+	fmt.Fprintf(b, "\n## %s\n\nMedians, with their ranges.\n\n| %s |\n|---%s|\n", z.Title(),
+		strings.Join(result.ZoneHead, " | "), strings.Repeat("|---:", len(result.ZoneHead)-1))
+	for _, cells := range z.Rows() {
+		fmt.Fprintf(b, "| %s |\n", strings.Join(cells, " | "))
+	}
+	for _, note := range z.Notes() {
 		fmt.Fprintf(b, "\n%s\n", note)
 	}
 }

@@ -63,9 +63,16 @@ type view struct {
 	Saturated               []chart // for closed loops
 	Sweeps                  []sweep
 	Timelines               []timelineView
+	Zones                   []zoneView
 	Growths                 []chart
 	// GrowthTargets are the lines in the growth charts.
 	GrowthTargets []*target
+}
+
+// zoneView is the loss of a zone at one size.
+type zoneView struct {
+	*result.Zone
+	Table *table
 }
 
 // target is a measured target with its number, which determines colour, dash and marker.
@@ -135,6 +142,9 @@ func newView(r *result.Result, files map[string][]byte) *view {
 	shared := newClock(r.Timelines)
 	for i := range r.Timelines {
 		v.Timelines = append(v.Timelines, v.timeline(&r.Timelines[i], shared))
+	}
+	for i := range r.Zones {
+		v.Zones = append(v.Zones, zoneView{&r.Zones[i], &table{Head: result.ZoneHead, Rows: r.Zones[i].Rows()}})
 	}
 	for i := range r.Growths {
 		v.Growths = append(v.Growths, v.growth(&r.Growths[i]))
@@ -231,7 +241,7 @@ func (v *view) notMeasured() string {
 	for _, part := range []struct {
 		name string
 		n    int
-	}{{"serving", len(r.Series)}, {"figures", len(r.Figures)}, {"change", len(r.Timelines)},
+	}{{"serving", len(r.Series)}, {"figures", len(r.Figures)}, {"change", len(r.Timelines) + len(r.Zones)},
 		{"growth", len(r.Growths)}} {
 		if part.n == 0 {
 			missing = append(missing, part.name)

@@ -63,7 +63,8 @@ func TestMissingParts(t *testing.T) {
 	}{
 		{"serving", `id="percentiles"`, func(r *result.Result) { r.Series = nil }},
 		{"figures", `id="floors"`, func(r *result.Result) { r.Figures = nil }},
-		{"change", `id="change"`, func(r *result.Result) { r.Timelines = nil }},
+		{"change", `id="change"`, func(r *result.Result) { r.Timelines, r.Zones = nil, nil }},
+		{"change", `id="zone"`, func(r *result.Result) { r.Timelines, r.Zones = nil, nil }},
 		{"growth", `id="growth"`, func(r *result.Result) { r.Growths = nil }},
 	} {
 		r := sample()

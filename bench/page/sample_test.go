@@ -49,6 +49,11 @@ func sample() *result.Result {
 				Verdict: result.GateInconclusive, Words: "inconclusive: the result has no series get-p1"},
 		},
 		Timelines: []result.Timeline{wholeTimeline(), endedTimeline()},
+		Zones: []result.Zone{{Shards: 6, Lost: 2, NodeTimeoutMillis: 2000, LimitMillis: 30_000,
+			Parties: []result.ZoneParty{
+				{Name: base, Trials: []result.ZoneTrial{{Millis: 30_000, Replaced: 1, Elections: 7}}},
+				{Name: other, Trials: []result.ZoneTrial{{Recovered: true, Millis: 2200, Replaced: 2, Elections: 2}}},
+			}}},
 		Growths: []result.Growth{
 			{ID: "nodes/bus-bytes", Title: "bytes per second that a node sends on the bus", X: "nodes", Unit: "bytes",
 				Note: "an idle cluster", Lines: []result.Line{
@@ -202,5 +207,6 @@ func hostile() *result.Result {
 	}
 	r.Figures[0].Title, r.Growths[0].Lines[1].Stopped = attack, attack
 	r.Timelines[0].Marks[0].What, r.Timelines[0].Outages[0].Because = attack, attack
+	r.Zones[0].Parties[0].Name = attack
 	return r
 }

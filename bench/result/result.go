@@ -33,6 +33,7 @@ type Result struct {
 	Series    []Series   `json:"series,omitempty"`    // workloads, in alternating slices
 	Figures   []Figure   `json:"figures,omitempty"`   // single quantities, in alternating trials
 	Timelines []Timeline `json:"timelines,omitempty"` // clients during changes of the cluster
+	Zones     []Zone     `json:"zones,omitempty"`     // recovery from the loss of a third of the primaries
 	Growths   []Growth   `json:"growths,omitempty"`   // costs by size
 	// Gates are the verdicts on bounds, if there were any.
 	Gates []Gate `json:"gates,omitempty"`
@@ -40,7 +41,7 @@ type Result struct {
 
 // IsEmpty reports whether nothing was measured.
 func (r *Result) IsEmpty() bool {
-	return len(r.Series)+len(r.Figures)+len(r.Timelines)+len(r.Growths) == 0
+	return len(r.Series)+len(r.Figures)+len(r.Timelines)+len(r.Zones)+len(r.Growths) == 0
 }
 
 // TwinSuffix is appended to the name of the base's second measurement.

@@ -1,4 +1,4 @@
-package growth
+package usage
 
 import (
 	"encoding/binary"
@@ -17,15 +17,15 @@ const (
 	bytesAckedAt    = 120 // in tcp_info: payload acknowledged by the peer
 	sourcePortAt    = 4
 	destinationAt   = 6
+	cookieAt        = 44 // identifies a socket
 	receiveBufBytes = 64 << 10
 )
 
-// bytesSent is the acknowledged payload of all TCP connections on this machine that have one of the ports at either
-// end.
-func bytesSent(ports map[uint16]bool) (total uint64, err error) {
+// bytesSent is the acknowledged payload of each TCP socket on this machine that has one of the ports at either end.
+func bytesSent(ports map[uint16]bool) (bySocket map[uint64]uint64, err error) {
 	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
 	if err != nil {
-		return 0, fmt.Errorf("asking the kernel for its connections: %w", err)
+		return nil, fmt.Errorf("asking the kernel for its connections: %w", err)
 	}
 	defer unix.Close(fd)
 	request := make([]byte, requestBytes)
@@ -36,40 +36,41 @@ func bytesSent(ports map[uint16]bool) (total uint64, err error) {
 	body[0], body[1], body[2] = unix.AF_INET, unix.IPPROTO_TCP, 1<<(diagInfo-1)
 	binary.NativeEndian.PutUint32(body[4:], allStates)
 	if err := unix.Sendto(fd, request, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil {
-		return 0, fmt.Errorf("asking the kernel for its connections: %w", err)
+		return nil, fmt.Errorf("asking the kernel for its connections: %w", err)
 	}
-	buf := make([]byte, receiveBufBytes)
+	buf, bySocket := make([]byte, receiveBufBytes), make(map[uint64]uint64)
 	for {
 		n, _, err := unix.Recvfrom(fd, buf, 0)
 		if err != nil {
-			return 0, fmt.Errorf("reading the kernel's connections: %w", err)
+			return nil, fmt.Errorf("reading the kernel's connections: %w", err)
 		}
-		sum, done, err := addUp(buf[:n], ports)
-		if total += sum; done || err != nil {
-			return total, err
+		if done, err := collect(bySocket, buf[:n], ports); done || err != nil {
+			return bySocket, err
 		}
 	}
 }
 
-// addUp adds up the messages of one datagram.
-func addUp(datagram []byte, ports map[uint16]bool) (total uint64, done bool, err error) {
+// collect stores the messages of one datagram.
+func collect(bySocket map[uint64]uint64, datagram []byte, ports map[uint16]bool) (done bool, err error) {
 	for len(datagram) >= unix.SizeofNlMsghdr {
 		length := int(binary.NativeEndian.Uint32(datagram))
 		if length < unix.SizeofNlMsghdr || length > len(datagram) {
-			return total, false, errors.New("the kernel's list of connections is malformed")
+			return false, errors.New("the kernel's list of connections is malformed")
 		}
 		message := datagram[unix.SizeofNlMsghdr:length]
 		switch binary.NativeEndian.Uint16(datagram[4:]) {
 		case unix.NLMSG_DONE:
-			return total, true, nil
+			return true, nil
 		case unix.NLMSG_ERROR:
-			return total, false, errors.New("the kernel refuses to list its connections (sock_diag)")
+			return false, errors.New("the kernel refuses to list its connections (sock_diag)")
 		default:
-			total += acknowledged(message, ports)
+			if bytes := acknowledged(message, ports); bytes > 0 {
+				bySocket[binary.NativeEndian.Uint64(message[cookieAt:])] = bytes
+			}
 		}
 		datagram = datagram[min(align(length), len(datagram)):]
 	}
-	return total, false, nil
+	return false, nil
 }
 
 // acknowledged is the payload of one connection, or 0 if it has none of the ports.
