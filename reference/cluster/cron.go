@@ -90,6 +90,7 @@ func (m protocol) pingOldest() {
 // checkPeers pings the peers that are due, drops dead links and marks peers as PFAIL. It also counts working replicas.
 func (m protocol) checkPeers() replicaCounts {
 	var c replicaCounts
+	var suspected []*Peer
 	half := m.options.NodeTimeout / 2
 	interval := m.options.PingInterval
 	if interval == 0 {
@@ -111,8 +112,10 @@ func (m protocol) checkPeers() replicaCounts {
 			m.sendPing(p.outbound, bus.TypePing) // the replica waits for our frozen offset
 		case p.PingSent != 0 && m.suspect(p):
 			m.wantState = true
+			suspected = append(suspected, p)
 		}
 	}
+	m.hastenFailures(suspected)
 	return c
 }
 

@@ -907,6 +907,7 @@ func (m *Machine) twinOfReceive(now clock.Instant, id LinkID, f *bus.Frame, wire
 	case bus.TypePublish, bus.TypePublishShard:
 		m.emit(Deliver{f.Channel, f.Payload, f.Type == bus.TypePublishShard})
 	case bus.TypeAuthRequest:
+		m.noteRival(sender, f)
 		m.receiveVoteRequest(sender, f)
 	case bus.TypeAuthAck:
 		m.receiveVote(sender, f)
@@ -1627,6 +1628,8 @@ func (m *Machine) twinAttach(primary, r *Peer) {
 	m.changed()
 }
 
+func (m *Machine) awaitTurn() { protocol{m}.awaitTurn() }
+
 func (m *Machine) awaitsVotes() bool { return protocol{m}.awaitsVotes() }
 
 func (m *Machine) begin() {
@@ -1747,6 +1750,7 @@ func (m *Machine) checkPeers() replicaCounts {
 
 func (m *Machine) twinCheckPeers() replicaCounts {
 	var c replicaCounts
+	var suspected []*Peer
 	half := m.options.NodeTimeout / 2
 	interval := m.options.PingInterval
 	if interval == 0 {
@@ -1768,8 +1772,10 @@ func (m *Machine) twinCheckPeers() replicaCounts {
 			m.sendPing(p.outbound, bus.TypePing) // the replica waits for our frozen offset
 		case p.PingSent != 0 && m.suspect(p):
 			m.wantState = true
+			suspected = append(suspected, p)
 		}
 	}
+	m.hastenFailures(suspected)
 	return c
 }
 
@@ -2086,8 +2092,8 @@ func (m *Machine) delayForNewerReplicas() {
 func (m *Machine) twinDelayForNewerReplicas() {
 	e := &m.election
 	if rank := m.rank(); rank > e.rank {
-		e.scheduledAt += clock.Millis(rank-e.rank) * rankDelay
-		e.rank = rank
+		more := clock.Millis(rank-e.rank) * rankDelay
+		e.scheduledAt, e.delay, e.rank = e.scheduledAt+more, e.delay+more, rank
 	}
 }
 
@@ -2188,6 +2194,8 @@ func (m *Machine) twinFailIfMajority(p *Peer) {
 		m.declareFailed(p)
 	}
 }
+
+func (m *Machine) failedRecently(p *Peer) bool { return protocol{m}.failedRecently(p) }
 
 func (m *Machine) follow() { protocol{m}.follow() }
 
@@ -2301,6 +2309,31 @@ func (m *Machine) twinHasNewerData(offset, than uint64) bool {
 	return offset > than && !m.defects.Has(defect.RankIgnored)
 }
 
+func (m *Machine) hastenFailures(suspected []*Peer) {
+	if m.defects == (defect.Set{}) {
+		protocol{m}.hastenFailures(suspected)
+	} else {
+		m.twinHastenFailures(suspected)
+	}
+}
+
+func (m *Machine) twinHastenFailures(suspected []*Peer) {
+	m.suspects += len(suspected)
+	for _, p := range suspected {
+		if p == m.self.Primary {
+			m.failIfMajority(p)
+		}
+		if !m.self.votes() || !p.votes() {
+			continue
+		}
+		for _, r := range p.Replicas {
+			if m.reachable(r) {
+				m.sendPing(r.outbound, bus.TypePong)
+			}
+		}
+	}
+}
+
 func (m *Machine) ignores(l *link, t bus.Type) bool { return protocol{m}.ignores(l, t) }
 
 func (m *Machine) importFrom(s slot.Slot, p *Peer) { protocol{m}.importFrom(s, p) }
@@ -2332,6 +2365,8 @@ func (m *Machine) twinIsBest() bool {
 	}
 	return true
 }
+
+func (m *Machine) isFailing(p *Peer) bool { return protocol{m}.isFailing(p) }
 
 func (m *Machine) isStale(sender *Peer, f *bus.Frame) bool { return protocol{m}.isStale(sender, f) }
 
@@ -2475,6 +2510,7 @@ func (m *Machine) twinLearnHeader(sender *Peer, f *bus.Frame) {
 		m.changed()
 		m.save(true)
 		m.abandonOutdatedElection(f)
+		m.wantFailover = m.wantFailover || m.election.ahead > 0 // it may be our turn
 	}
 	if (f.Offset == 0) != (sender.Offset == 0) {
 		m.changed()
@@ -2846,6 +2882,19 @@ func (m *Machine) twinLookup(id string) *Peer {
 	return m.byID.find(&known)
 }
 
+func (m *Machine) lostToRival() bool {
+	if m.defects == (defect.Set{}) {
+		return protocol{m}.lostToRival()
+	} else {
+		return m.twinLostToRival()
+	}
+}
+
+func (m *Machine) twinLostToRival() bool {
+	e := &m.election
+	return e.retryAt != 0 && m.now.Mono >= e.retryAt && e.votes < m.votesNeeded() && m.manual.until == 0
+}
+
 func (m *Machine) majority() int {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.majority()
@@ -3045,6 +3094,8 @@ func (m *Machine) twinNoteFrozenOffset(offset uint64) {
 		m.manual.offset, m.manual.offsetKnown = offset, true
 	}
 }
+
+func (m *Machine) noteRival(sender *Peer, f *bus.Frame) { protocol{m}.noteRival(sender, f) }
 
 func (m *Machine) noteSlotsGone() {
 	if m.defects == (defect.Set{}) {
@@ -3552,6 +3603,21 @@ func (m *Machine) twinResolveCollision(sender *Peer, epoch uint64) {
 	m.save(true)
 }
 
+func (m *Machine) retryElection() {
+	if m.defects == (defect.Set{}) {
+		protocol{m}.retryElection()
+	} else {
+		m.twinRetryElection()
+	}
+}
+
+func (m *Machine) twinRetryElection() {
+	retries := m.election.retries + 1
+	m.note(ElectionReset, nil, m.election.epoch, "another shard has asked for the same votes")
+	m.scheduleElection()
+	m.election.retries = retries
+}
+
 func (m *Machine) runForPrimary() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.runForPrimary()
@@ -3578,8 +3644,12 @@ func (m *Machine) twinRunForPrimary() {
 		}
 		m.scheduleElection()
 	}
+	if m.lostToRival() {
+		m.retryElection()
+	}
 	if !e.requested && m.manual.until == 0 {
 		m.delayForNewerReplicas()
+		m.awaitTurn()
 		if e.scheduledAt > m.now.Mono && m.isBest() {
 			e.scheduledAt = m.now.Mono
 			m.note(ElectionHastened, nil, 0, "This has become the best ranked replica")
@@ -3618,7 +3688,8 @@ func (m *Machine) twinScheduleElection() {
 	default:
 		e.rank = m.rank()
 		delay := m.electionDelay()
-		e.scheduledAt += delay + clock.Millis(m.rand.IntN(int(delay))) + clock.Millis(e.rank)*rankDelay
+		e.delay = delay + clock.Millis(m.rand.IntN(int(delay))) + clock.Millis(e.rank)*rankDelay
+		e.scheduledAt += e.delay
 	}
 	if m.defects.Has(defect.VotesAddUp) {
 		e.votes = m.election.votes
@@ -3976,6 +4047,8 @@ func (m *Machine) twinTakeOver() {
 		m.broadcastPong(toAll)
 	}
 }
+
+func (m *Machine) turn() clock.Millis { return protocol{m}.turn() }
 
 func (m *Machine) unbind(s slot.Slot) {
 	if m.defects == (defect.Set{}) {

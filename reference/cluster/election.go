@@ -40,6 +40,11 @@ type election struct {
 	votes       int
 	refusal     string // last reason against an election, so that it is logged once
 	expired     bool   // the timeout was logged
+
+	ahead   int          // shards that go first, as last counted (turns.go)
+	delay   clock.Millis // from when it is our turn until the request
+	retryAt clock.Millis // when to give up, since another shard has asked for the same votes; 0: none has
+	retries int          // elections in a row that ended so
 }
 
 // runForPrimary starts our election or continues it. It runs in every cron and after relevant events
@@ -59,8 +64,12 @@ func (m protocol) runForPrimary() {
 	if m.now.Mono-e.scheduledAt > 2*timeout {
 		m.scheduleElection()
 	}
+	if m.lostToRival() {
+		m.retryElection()
+	}
 	if !e.requested && m.manual.until == 0 {
 		m.delayForNewerReplicas()
+		m.awaitTurn()
 		if e.scheduledAt > m.now.Mono && m.isBest() {
 			e.scheduledAt = m.now.Mono
 			m.note(ElectionHastened, nil, 0, "This has become the best ranked replica")
@@ -127,7 +136,8 @@ func (m protocol) scheduleElection() {
 	default:
 		e.rank = m.rank()
 		delay := m.electionDelay()
-		e.scheduledAt += delay + clock.Millis(m.rand.IntN(int(delay))) + clock.Millis(e.rank)*rankDelay
+		e.delay = delay + clock.Millis(m.rand.IntN(int(delay))) + clock.Millis(e.rank)*rankDelay
+		e.scheduledAt += e.delay
 	}
 	m.election = e
 	m.note(ElectionScheduled, nil, 0, fmt.Sprintf("%d milliseconds (rank #%d, primary rank #%d, offset %d)",
@@ -139,8 +149,8 @@ func (m protocol) scheduleElection() {
 func (m protocol) delayForNewerReplicas() {
 	e := &m.election
 	if rank := m.rank(); rank > e.rank {
-		e.scheduledAt += clock.Millis(rank-e.rank) * rankDelay
-		e.rank = rank
+		more := clock.Millis(rank-e.rank) * rankDelay
+		e.scheduledAt, e.delay, e.rank = e.scheduledAt+more, e.delay+more, rank
 	}
 }
 
@@ -179,21 +189,8 @@ func (m protocol) isBest() bool {
 	return true
 }
 
-// primariesFirst counts the failed primaries that have precedence over ours: each voter has one vote per epoch, so
-// simultaneous elections would split the votes.
-func (m protocol) primariesFirst() int {
-	n := 0
-	for _, p := range m.peers {
-		if p.Failed() && p.slotCount > 0 && p.ID.Compare(m.self.Primary.ID) < 0 && p.workingReplicas() > 0 &&
-			m.now.Mono-p.failedAt <= m.electionTimeout() {
-			n++
-		}
-	}
-	return n
-}
-
 // awaitsVotes reports whether votes for us may still arrive. In a later epoch, the same voters would refuse for two
-// node timeouts.
+// node timeouts, if they are Redis.
 func (m protocol) awaitsVotes() bool {
 	return m.election.requested && m.now.Mono-m.election.scheduledAt <= m.electionTimeout()
 }

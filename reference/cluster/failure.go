@@ -76,6 +76,25 @@ func (m protocol) suspect(p *Peer) bool {
 	return true
 }
 
+// hastenFailures brings new suspicions to where they count, without waiting for the next pings: a voter tells the
+// replicas of a suspected primary, and these count the reports as soon as they suspect it themselves.
+func (m protocol) hastenFailures(suspected []*Peer) {
+	m.suspects += len(suspected)
+	for _, p := range suspected {
+		if p == m.self.Primary {
+			m.failIfMajority(p)
+		}
+		if !m.self.votes() || !p.votes() {
+			continue
+		}
+		for _, r := range p.Replicas {
+			if m.reachable(r) {
+				m.sendPing(r.outbound, bus.TypePong)
+			}
+		}
+	}
+}
+
 // failIfMajority turns PFAIL into FAIL if a majority of the primaries with slots agrees, and broadcasts it
 // (markNodeAsFailingIfNeeded). Other nodes do so as well, though their own opinion does not count. In Redis, that of a
 // primary without slots does, so a minority can be enough.

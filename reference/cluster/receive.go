@@ -45,6 +45,7 @@ func (m protocol) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes 
 	case bus.TypePublish, bus.TypePublishShard:
 		m.emit(Deliver{f.Channel, f.Payload, f.Type == bus.TypePublishShard})
 	case bus.TypeAuthRequest:
+		m.noteRival(sender, f)
 		m.receiveVoteRequest(sender, f)
 	case bus.TypeAuthAck:
 		m.receiveVote(sender, f)
@@ -116,6 +117,7 @@ func (m protocol) learnHeader(sender *Peer, f *bus.Frame) {
 		m.changed()
 		m.save(true)
 		m.abandonOutdatedElection(f)
+		m.wantFailover = m.wantFailover || m.election.ahead > 0 // it may be our turn
 	}
 	if (f.Offset == 0) != (sender.Offset == 0) {
 		m.changed()
