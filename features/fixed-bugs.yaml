@@ -29,7 +29,7 @@
     - {fixed: Redis 7.0.3, change: "#10798", fault: "takes the config epoch in a replica's line of nodes.conf for the replica's own", noticed: [setup/restart/12], defect: restart-takes-epoch}
     - {fixed: Redis 7.0.5, change: "#11263", fault: "crashes at the next claim when it is a replica of its own replica", noticed: [bus/joining/11], defect: replica-loop-crashes}
     - {fixed: Redis 7.2.5, change: "#12824", fault: "never marks a replica as failed if it is the only primary", noticed: [failure/detection/12], defect: only-replica-never-fails}
-    - {fixed: Redis 7.4.0, change: "#13055", fault: "accepts a frame from before a failover that arrives after it, and removes the slots from the new primary", none: "Redis 7.0 and 7.2 have this bug too; partition/frames/13 shows that they recover"}
+    - {fixed: Redis 7.4.0, change: "#13055", fault: "accepts a frame from before a failover that arrives after it, and removes the slots from the new primary", noticed: [bus/successors/4], seen: Redis 7.0.15}
     - {fixed: Valkey 8.0.0, change: "#634", fault: "lets primaries without slots declare a node failed", noticed: [failure/detection/7], defect: slotless-declare-failure}
     - {fixed: Valkey 8.0.0, change: "#885", fault: "lets the replica with the greatest offset take over although the offset belongs to an older replication history", none: "needs two replication histories in one election"}
     - {fixed: Valkey 8.0.5, change: "#1274", fault: "continues an election that has begun instead of the requested manual failover", noticed: [partition/frames/18], defect: second-handover-ignored}
@@ -86,8 +86,8 @@
     - {fixed: Valkey 7.2.7, change: "#965", fault: "learns a new address of its primary from gossip, but does not replicate from there", noticed: [endpoints/port/4], defect: replica-keeps-old-port}
     - {fixed: Valkey 7.2.6, change: "#461", fault: "does not repeat a MEET if the link breaks before it has arrived", none: "a race; partition/frames/15 loses the MEET permanently"}
     - {fixed: Valkey 8.1.0, change: "#1061", fault: "keeps accepting writes when it suspects the majority, until something else happens", noticed: [partition/split/1, partition/split/4, failure/minority/2], defect: minority-serves}
-    - {fixed: Valkey 8.1.0, change: "#1307", fault: "never learns of a node that knows it", none: "a handshake has to time out on one side only; Redis still does"}
-    - {fixed: Valkey 9.0.0, change: "#2512", fault: "takes the time of the last pong from gossip for a node that it considers failed", none: "Redis still does"}
+    - {fixed: Valkey 8.1.0, change: "#1307", fault: "never learns of a node that knows it", noticed: [setup/meet/16], seen: Redis 8.8}
+    - {fixed: Valkey 9.0.0, change: "#2512", fault: "takes the time of the last pong from gossip for a node that it considers failed", none: "in a small cluster, the random ping of each second hides it"}
     - {fixed: Valkey 7.2.12, change: "CVE-2026-21863", fault: "reads beyond the end of a frame with wrong lengths", noticed: [bus/frames/4], defect: bad-ping-crashes}
 
 - about: Slots and claims
@@ -254,7 +254,7 @@
     - {fixed: Redis 7.2.2, change: "#12569", fault: "chooses the port in replies by whether its own bus uses TLS, not by the client", noticed: [secure/ports], defect: one-port-for-all}
     - {fixed: Valkey 7.2.6, change: "#790", fault: "shows no slots in CLUSTER SHARDS for a shard whose primary has failed", noticed: [setup/shards/7], defect: failed-hides-shard}
     - {fixed: Valkey 8.0.0, change: "#564", fault: "answers CLUSTER SLOTS with outdated host names", noticed: [endpoints/hostname/1, endpoints/preferred/1], defect: topology-cached}
-    - {fixed: Valkey 9.0.0, change: "#2283", fault: "keeps its old shard id when it is reset as a replica", none: "Redis still does"}
+    - {fixed: Valkey 9.0.0, change: "#2283", fault: "keeps its old shard id when it is reset as a replica", noticed: [setup/reset/9], seen: Redis 8.8}
     - {fixed: Valkey 9.1.0, change: "#2852", fault: "starts with a nodes.conf that lists a node twice", none: "no scenario writes such a file"}
     - {fixed: Valkey 9.1.0, change: "#3280", fault: "does not save immediately that a replica never takes over", noticed: [endpoints/saved/1], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 9.1.0, change: "#3606", fault: "is not offered to clients as a replica until its primary has written something", noticed: [setup/unwritten/1], seen: Valkey 9.1.0 without the fix}

@@ -195,6 +195,11 @@
       source: https://github.com/valkey-io/valkey/pull/3606
       fault: Redis, and Valkey before 9.1, hide the replicas of a new primary from clients for up to ten seconds
       until: "9.1"
+    - &onesided
+      ids: [setup/meet/16]
+      because: A node whose side of a handshake has timed out answers the pings of the other, and is not sent MEET again
+      source: https://github.com/valkey-io/valkey/pull/1307
+      fault: In Redis, and Valkey before 8.1, a node may never learn of a node that knows it
 - profile: redis-6.0
   server: redis
   version: "6.0"
@@ -289,6 +294,7 @@
       because: CLUSTER SLOTS and NODES in a script do not look at the connection of the script's client
       source: https://github.com/redis/redis/pull/12569
       fault: Redis 7.0 gives the scripts of clients in plain text the ports for TLS
+    - *onesided
 - profile: redis-7.2
   server: redis
   version: "7.2"
@@ -362,6 +368,13 @@
       because: A node saves the address and port that it announces only with the next change
       source: https://github.com/valkey-io/valkey/pull/2186
       fault: Redis, and Valkey before 8.1.2, keep their previous address in their own nodes.conf
+    - *onesided
+    - &oldshard
+      ids: [setup/reset/9]
+      because: Only a hard reset gives a node a new shard id
+      source: https://github.com/valkey-io/valkey/pull/2283
+      fault: In Redis, and Valkey before 9.0, a replica that is reset becomes a second primary of its shard
+      until: "9.0"
 - profile: redis-7.4
   server: redis
   version: "7.4"
@@ -413,6 +426,8 @@
     - *unwritten
     - *oldport
     - *oldaddress
+    - *onesided
+    - *oldshard
 - profile: redis-8.x
   server: redis
   version: "8.0"
@@ -449,6 +464,8 @@
     - *unwritten
     - *oldport
     - *oldaddress
+    - *onesided
+    - *oldshard
 - profile: redis-8.4
   server: redis
   version: "8.4"
@@ -502,6 +519,8 @@
     - *unsaved
     - *unwritten
     - *oldaddress
+    - *onesided
+    - *oldshard
 - profile: valkey-7.2
   server: valkey
   version: "7.2"
@@ -528,6 +547,8 @@
     - *unwritten
     - *oldport
     - *oldaddress
+    - *onesided
+    - *oldshard
 - profile: valkey-8
   server: valkey
   version: "8.0"
@@ -588,6 +609,8 @@
     - *unwritten
     - *oldport
     - *oldaddress
+    - *onesided
+    - *oldshard
 - profile: valkey-8.1
   server: valkey
   version: "8.1"
@@ -631,6 +654,7 @@
     - *dismissed
     - *unsaved
     - *unwritten
+    - *oldshard
 - profile: valkey-9
   server: valkey
   version: "9.0"

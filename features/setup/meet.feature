@@ -43,6 +43,16 @@ Feature: Joining nodes
       Then within 5 node timeouts nodes B, C list nodes B, C as connected
       And within 5 node timeouts node C lists B as a replica of A
 
+    @id:setup/meet/16 @must @needs:proxy @cmd:cluster-meet
+    Scenario: A node that has given up its side of a handshake still learns of the node that knows it
+      Given 2 nodes that do not know each other
+      When pong frames from node A to node B are lost
+      And node A meets node B
+      Then within 3 node timeouts node A lists nodes A, B as connected
+      And within 3 node timeouts node B knows only itself
+      When all network faults are removed
+      Then within 8 node timeouts every node lists nodes A, B as connected
+
     @id:setup/meet/12 @must @cmd:cluster-meet @cmd:cluster-reset
     Scenario: A node that was reset can join again at once under its new id
       Given 2 nodes that do not know each other

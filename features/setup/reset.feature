@@ -71,6 +71,14 @@ Feature: Resetting nodes, and setting epochs by hand
       And "GET hello" sent to node A1 gives error "CLUSTERDOWN Hash slot not served"
       And node A1 knows only itself
 
+    @id:setup/reset/9 @must @since:7.2 @cmd:cluster-reset
+    Scenario: After a soft reset, a replica is no longer in the shard of its primary
+      Given a cluster of 1 primary with 1 replica each
+      And nodes A, A1 are in the same shard
+      When a client sends "CLUSTER RESET SOFT" to node A1
+      Then node A1 has the id it had before
+      And nodes A, A1 are not in the same shard
+
     @id:setup/reset/6 @must @core @since:7.2 @cmd:cluster-reset @cmd:cluster-forget
     Scenario: After CLUSTER RESET, a node accepts nodes again that it was told to forget
       Given 3 nodes that do not know each other

@@ -79,8 +79,8 @@ func (m protocol) ReplicateNoOne(now clock.Instant) {
 	m.wantState = true
 }
 
-// Reset forgets all other nodes and all slots; a replica becomes an empty primary. A hard reset also assigns a new id
-// and sets the epochs to 0 (clusterReset).
+// Reset forgets all other nodes and all slots; a replica becomes an empty primary in a shard of its own. A hard reset
+// also assigns a new id and sets the epochs to 0 (clusterReset).
 func (m protocol) Reset(now clock.Instant, hard bool) error {
 	m.now = now
 	if m.self.IsPrimary() && m.data.Keys() != 0 {
@@ -89,6 +89,7 @@ func (m protocol) Reset(now clock.Instant, hard bool) error {
 	if m.self.IsReplica() {
 		m.stopReplicating()
 		m.emit(FlushAll{})
+		m.self.ShardID = m.newID()
 	}
 	m.blacklist = nil
 	m.election = election{scheduledAt: never}

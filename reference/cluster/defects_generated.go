@@ -998,8 +998,8 @@ func (m *Machine) twinOfReplicateNoOne(now clock.Instant) {
 	m.wantState = true
 }
 
-// Reset forgets all other nodes and all slots; a replica becomes an empty primary. A hard reset also assigns a new id
-// and sets the epochs to 0 (clusterReset).
+// Reset forgets all other nodes and all slots; a replica becomes an empty primary in a shard of its own. A hard reset
+// also assigns a new id and sets the epochs to 0 (clusterReset).
 func (m *Machine) Reset(now clock.Instant, hard bool) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Reset(now, hard)
@@ -1018,6 +1018,7 @@ func (m *Machine) twinOfReset(now clock.Instant, hard bool) error {
 		if !m.defects.Has(defect.ResetKeepsData) {
 			m.emit(FlushAll{})
 		}
+		m.self.ShardID = m.newID()
 	}
 	if !m.defects.Has(defect.ResetKeepsForgotten) {
 		m.blacklist = nil
