@@ -1,6 +1,7 @@
 # Bugs in cluster mode that releases of Redis and Valkey had, as far as they are visible from outside: what a server with the bug does, the first
 # release without it (`fixed`), the change that fixed it, and the scenarios that notice it. `defect` names the deliberate error of the reference that
-# does the same, and `none` says why no scenario notices the bug. docs/fixed-bugs.md is generated from this file.
+# does the same, or `seen` the real server on which the scenarios fail, and `none` says why no scenario notices the bug. A bug that Redis or Valkey
+# has fixed is required of all, whichever still has it. docs/generated/fixed-bugs.md is generated from this file.
 
 - about: Failover and elections
   faults:
@@ -28,15 +29,16 @@
     - {fixed: Redis 7.0.3, change: "#10798", fault: "takes the config epoch in a replica's line of nodes.conf for the replica's own", noticed: [setup/restart/12], defect: restart-takes-epoch}
     - {fixed: Redis 7.0.5, change: "#11263", fault: "crashes at the next claim when it is a replica of its own replica", noticed: [bus/joining/11], defect: replica-loop-crashes}
     - {fixed: Redis 7.2.5, change: "#12824", fault: "never marks a replica as failed if it is the only primary", noticed: [failure/detection/12], defect: only-replica-never-fails}
-    - {fixed: Redis 7.4.0, change: "#13055", fault: "accepts a frame from before a failover that arrives after it, and removes the slots from the new primary", none: "Redis 7.0 and 7.2 have this bug too; partition/frames/13 shows that they recover"}
+    - {fixed: Redis 7.4.0, change: "#13055", fault: "accepts a frame from before a failover that arrives after it, and removes the slots from the new primary", noticed: [bus/successors/4], seen: Redis 7.0.15}
     - {fixed: Valkey 8.0.0, change: "#634", fault: "lets primaries without slots declare a node failed", noticed: [failure/detection/7], defect: slotless-declare-failure}
     - {fixed: Valkey 8.0.0, change: "#885", fault: "lets the replica with the greatest offset take over although the offset belongs to an older replication history", none: "needs two replication histories in one election"}
     - {fixed: Valkey 8.0.5, change: "#1274", fault: "continues an election that has begun instead of the requested manual failover", noticed: [partition/frames/18], defect: second-handover-ignored}
-    - {fixed: Valkey 8.1.0, change: "#1305", fault: "refuses to vote in a manual failover if it recently voted for a replica of the same primary", none: "Redis still does, see bus/votes/5"}
-    - {fixed: Valkey 7.2.10, change: "#2178", fault: "always refuses to vote for a replica that knows an outdated epoch of its slots", none: "Redis still does, see bus/votes/9"}
+    - {fixed: Valkey 8.1.0, change: "#1305", fault: "refuses to vote in a manual failover if it recently voted for a replica of the same primary", noticed: [bus/votes/14, failure/again/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 7.2.10, change: "#2178", fault: "always refuses to vote for a replica that knows an outdated epoch of its slots", noticed: [bus/votes/9, bus/votes/15, failure/outdated/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.1.0, change: "#1009", fault: "waits for the timeout of an election whose epoch another primary has claimed", noticed: [failure/overtaken, failure/votes/2], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 8.1.4, change: "#2226", fault: "uses the rank of its last election in a manual failover, and starts late", none: "it costs half a second"}
     - {fixed: Valkey 9.0.0, change: "#2301", fault: "leaves the slots with a replaced primary if that reports the failover first", noticed: [partition/frames/22], defect: replaced-keeps-slots}
-    - {fixed: Valkey 9.0.0, change: "#2329", fault: "disconnects blocked clients when it is replaced, instead of redirecting them", none: "migration/blocked/4 accepts both"}
+    - {fixed: Valkey 9.0.0, change: "#2329", fault: "disconnects blocked clients when it is replaced, instead of redirecting them", noticed: [migration/blocked/4, migration/blocked/18, migration/blocked/19, migration/blocked/20], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 9.0.0, change: "#2734", fault: "sends two replies to a blocked client when it is replaced", noticed: [migration/blocked/1], defect: blocked-redirected-twice}
     - {fixed: Redis 3.0.0, change: "005f564eb", fault: "refuses a forced failover if its data is too old for an election", noticed: [failure/manual/13], defect: old-data-stop-force}
     - {fixed: Redis 3.0.0, change: "0f1f25784", fault: "does not retry an election that it has not won", noticed: [partition/frames/7], defect: election-never-retried}
@@ -84,8 +86,8 @@
     - {fixed: Valkey 7.2.7, change: "#965", fault: "learns a new address of its primary from gossip, but does not replicate from there", noticed: [endpoints/port/4], defect: replica-keeps-old-port}
     - {fixed: Valkey 7.2.6, change: "#461", fault: "does not repeat a MEET if the link breaks before it has arrived", none: "a race; partition/frames/15 loses the MEET permanently"}
     - {fixed: Valkey 8.1.0, change: "#1061", fault: "keeps accepting writes when it suspects the majority, until something else happens", noticed: [partition/split/1, partition/split/4, failure/minority/2], defect: minority-serves}
-    - {fixed: Valkey 8.1.0, change: "#1307", fault: "never learns of a node that knows it", none: "a handshake has to time out on one side only; Redis still does"}
-    - {fixed: Valkey 9.0.0, change: "#2512", fault: "takes the time of the last pong from gossip for a node that it considers failed", none: "Redis still does"}
+    - {fixed: Valkey 8.1.0, change: "#1307", fault: "never learns of a node that knows it", noticed: [setup/meet/16], seen: Redis 8.8}
+    - {fixed: Valkey 9.0.0, change: "#2512", fault: "takes the time of the last pong from gossip for a node that it considers failed", none: "in a small cluster, the random ping of each second hides it"}
     - {fixed: Valkey 7.2.12, change: "CVE-2026-21863", fault: "reads beyond the end of a frame with wrong lengths", noticed: [bus/frames/4], defect: bad-ping-crashes}
 
 - about: Slots and claims
@@ -252,12 +254,16 @@
     - {fixed: Redis 7.2.2, change: "#12569", fault: "chooses the port in replies by whether its own bus uses TLS, not by the client", noticed: [secure/ports], defect: one-port-for-all}
     - {fixed: Valkey 7.2.6, change: "#790", fault: "shows no slots in CLUSTER SHARDS for a shard whose primary has failed", noticed: [setup/shards/7], defect: failed-hides-shard}
     - {fixed: Valkey 8.0.0, change: "#564", fault: "answers CLUSTER SLOTS with outdated host names", noticed: [endpoints/hostname/1, endpoints/preferred/1], defect: topology-cached}
-    - {fixed: Valkey 9.0.0, change: "#2283", fault: "keeps its old shard id when it is reset as a replica", none: "Redis still does"}
+    - {fixed: Valkey 9.0.0, change: "#2283", fault: "keeps its old shard id when it is reset as a replica", noticed: [setup/reset/9], seen: Redis 8.8}
     - {fixed: Valkey 9.1.0, change: "#2852", fault: "starts with a nodes.conf that lists a node twice", none: "no scenario writes such a file"}
-    - {fixed: Valkey 9.1.0, change: "#3280", fault: "does not save immediately that a replica never takes over", none: "it is saved with the next change"}
+    - {fixed: Valkey 9.1.0, change: "#3280", fault: "does not save immediately that a replica never takes over", noticed: [endpoints/saved/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 9.1.0, change: "#3606", fault: "is not offered to clients as a replica until its primary has written something", noticed: [setup/unwritten/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.0.0, change: "#884", fault: "synchronizes in full when it is told to replicate its present primary", noticed: [setup/repeated/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 9.0.0, change: "#2636", fault: "never ends an atomic migration if hz is 1", noticed: [setup/timer/2], seen: Valkey 9.1.0 without the fix}
     - {fixed: Redis 7.0.0, change: "#9287", fault: "lists replicas without data in CLUSTER SLOTS", noticed: [setup/slots/4], defect: slots-list-blank}
     - {fixed: Redis 7.0.3, change: "#10898", fault: "refuses CLUSTER RESET without an argument", noticed: [setup/reset/1, basics/reset], defect: reset-needs-argument}
     - {fixed: Valkey 8.1.0, change: "#1563", fault: "does not count PUBLISH and SPUBLISH messages with a short header in CLUSTER INFO", noticed: [monitoring/messages/2], defect: published-not-counted}
     - {fixed: Valkey 8.0.0, change: "#581", fault: "caches CLUSTER SLOTS for TLS and plain-text clients together, with the ports for one of them", noticed: [secure/ports], defect: one-port-for-all}
-    - {fixed: Valkey 8.0.1, change: "#1072", fault: "crashes when a script calls CLUSTER SLOTS on a TLS connection", noticed: [secure/mended/1], defect: scripted-slots-crash}
-    - {fixed: Valkey 8.1.2, change: "#2186", fault: "sends others its previous port after CONFIG SET has changed it", none: "only the node itself shows the old port; endpoints/port/6 asks the others"}
+    - {fixed: Valkey 8.0.1, change: "#1063", fault: "crashes when a script calls CLUSTER SLOTS", noticed: [secure/mended/1], defect: scripted-slots-crash}
+    - {fixed: Valkey 8.0.1, change: "#1072", fault: "gives clients in plain text the TLS ports after a script of a client with TLS has called CLUSTER SLOTS", noticed: [secure/mended/2, secure/mended/3], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.1.2, change: "#2186", fault: "shows its previous port in its own replies after CONFIG SET has changed it", noticed: [endpoints/own/1, endpoints/own/2, endpoints/saved/2], seen: Valkey 9.1.0 without the fix}
