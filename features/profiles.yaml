@@ -604,6 +604,19 @@
   verified: true
   checked: valkey-server 9.1.0
   after: valkey-9
+  differs:
+    - ids: [atomic/replicas/5]
+      because: >-
+        The target passes the SELECT of the source on to its replicas, and still assumes that they have the database of
+        its own last write selected
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/networking.c
+      fault: In Valkey 9.1, the replicas of the target of an atomic migration put its writes into the wrong database
+    - ids: [migration/closed/5]
+      because: >-
+        A primary replicates SETSLOT before it carries it out. A snapshot that begins in between has the open slot, and
+        the stream after it lacks the command
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Valkey 9.1, a replica that synchronizes during SETSLOT keeps the slot open
 - profile: keydb-6.3
   server: keydb
   version: "6.3"

@@ -178,6 +178,29 @@ Feature: Node failures during an atomic migration
       Then within 15 node timeouts node A says that the atomic move has succeeded
       And within 10 node timeouts the key counts of nodes B, B1, C1 are 30
 
+    @id:atomic/replicas/5 @must @needs:atomic-moves @needs:two-databases @cmd:wait
+    Scenario: After an atomic migration of another database, the writes of the target reach its replica in their own
+      A server may refuse the migration.
+
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And key "world" holds "old"
+      And a client sends to node A:
+        | command       | reply       |
+        | SELECT 1      | simple "OK" |
+        | SET hello one | simple "OK" |
+        | SELECT 0      | simple "OK" |
+      When a client sends "CLUSTER MIGRATESLOTS SLOTSRANGE 866 866 NODE <B.id>" to node A
+      Then for 1 node timeout every node reports cluster_state "ok"
+      When a client sends to node B:
+        | command       | reply       |
+        | SET world new | simple "OK" |
+        | WAIT 1 5000   | integer 1   |
+      Then a client sends to node B1:
+        | command   | reply       |
+        | READONLY  | simple "OK" |
+        | GET world | bulk "new"  |
+
   Rule: After a restart the new owner has the keys of its slots
 
     @id:atomic/restart/1 @must @needs:atomic-moves @needs:stop @needs:restart

@@ -284,6 +284,25 @@ Feature: MIGRATE of several keys
       And CLUSTER NODES on node A shows no open slot
       And a client sends "CLUSTER SETSLOT 866 STABLE" to node B
 
+    @id:migration/closed/5 @must @needs:proxy @cmd:cluster-setslot @cmd:cluster-replicate
+    Scenario: A replica that synchronizes while its primary takes a slot does not keep the slot open
+      The primary may wait for its other replica before it takes the slot.
+
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And slot 866 is migrating from node A to node B
+      When replication between node B and node B1 is stalled
+      And a client sends "CLUSTER SETSLOT 866 NODE <B.id>" to node B and waits
+      And a client sends "CLUSTER REPLICATE <B.id>" to node C1
+      Then within 5 node timeouts INFO replication on node B says:
+        | field            | value |
+        | connected_slaves | 2     |
+      When all network faults are removed
+      Then within 5 node timeouts every node names B as the owner of slot 866
+      When a client sends "CLUSTER SETSLOT 866 NODE <B.id>" to node A
+      Then within 10 node timeouts every replica is in sync with its primary
+      And CLUSTER NODES on node C1 shows no open slot
+
     @id:migration/closed/2 @must @cmd:cluster-delslots
     Scenario: A migrating slot is still migrating after CLUSTER DELSLOTS and ADDSLOTS
       Given a cluster of 3 primaries

@@ -25,12 +25,16 @@ const (
 	ClusterDown       State = "client refused by CLUSTERDOWN"
 	UnknownOutcome    State = "write with an unknown outcome"
 	AllowedLoss       State = "loss that the protocol allows"
+	BlockedRedirected State = "blocked client served by another node"
+	Unsubscribed      State = "subscriber unsubscribed by its node"
+	ReplicaRead       State = "read from a replica after WAIT"
 )
 
 // States returns all states, in the order in which reports list them.
 func States() []State {
 	return []State{AutomaticFailover, PlannedFailover, ForcedFailover, OpenSlotFailover, TwoClaims, PrimaryRestarted,
-		RestartAfterMove, ReplicaMoved, SlotMoved, KilledAtMoment, Asked, ClusterDown, UnknownOutcome, AllowedLoss}
+		RestartAfterMove, ReplicaMoved, SlotMoved, KilledAtMoment, Asked, ClusterDown, UnknownOutcome, AllowedLoss,
+		BlockedRedirected, Unsubscribed, ReplicaRead}
 }
 
 // Observation is a state that the cluster of a scenario has reached.

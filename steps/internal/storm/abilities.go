@@ -50,6 +50,7 @@ const (
 	canDebug      = "debug"
 	canThread     = "io-threads"
 	canSecure     = "tls"
+	canCount      = "epochs"
 )
 
 // Abilities that no tag names. Options are abilities too, by their text.
@@ -105,7 +106,15 @@ func probes(isMix bool) map[string]string {
 		all[canUpgrade] = scenario("@needs:"+canRestart, "node A1 is restarted with the program of node B",
 			`"PING" sent to node A1 gives simple "PONG"`)
 	}
+	for _, part := range loadParts {
+		if part.command != "" { // a command that exists refuses the wrong number of arguments
+			all[part.words] = scenario("@since:7.0",
+				answers(part.command, `an error that begins with "ERR wrong number"`)...)
+		}
+	}
 	cluster = "a cluster of 3 primaries"
+	all[redirectsScripts] = scenario("",
+		`"EVAL return(1) 1 foo" sent to node A gives an error that begins with "MOVED"`)
 	all[canMoveDatabases] = scenario("@needs:"+canSelect+" @needs:"+canMoveAtOnce,
 		"audited clients write to 1 key in each of the slots 0", "slots 0-0 are moved atomically from node A to node B")
 	return all
@@ -141,5 +150,6 @@ func (s *search) examine(ctx context.Context) abilities {
 		can[names[i]] = passed
 	}
 	can[canMoveAtOnce] = can[canMoveAtOnce] || can[canImport]
+	s.examineLoad(can)
 	return can
 }

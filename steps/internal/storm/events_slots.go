@@ -4,6 +4,13 @@ import "fmt"
 
 // This file has the events that move slots, and those of the controller. They move the slots of the load.
 
+var (
+	// An atomic move with this delay for each key lasts until the clients have written to each several times.
+	unhurriedOption = option{slowOption.name, "40000"}
+	fastOption      = option{slowOption.name, "0"}
+	staysOption     = option{"cluster-allow-replica-migration", "no"}
+)
+
 // transfer is a move of the slots that a shard had for the load at the beginning.
 type transfer struct {
 	group          int // that shard
@@ -31,18 +38,38 @@ func (s *script) transfer(e event) (t transfer, possible bool) {
 }
 
 func (s *script) move(e event) {
-	if t, possible := s.transfer(e); possible {
-		if s.keys >= keysPerSlot && s.maybe(e, "slowly") {
-			s.open(t)
-			s.wait(1)
-		}
-		s.moveSlots(t, t.first)
+	t, possible := s.transfer(e)
+	if !possible {
+		return
 	}
+	if s.replicas > 0 && s.maybe(e, "wrong node") {
+		s.do(`"CLUSTER SETSLOT %d IMPORTING <%s.id>" sent to node %s gives an error that begins with "ERR"`, t.first,
+			t.source, s.replica(event{shard: t.to, chance: e.chance}))
+	}
+	if s.keys >= keysPerSlot && s.maybe(e, "slowly") {
+		s.open(t)
+		s.wait(1)
+	}
+	if s.moveSlots(t, t.first); s.can[canCount] { // or its claim could lose against an older one
+		s.do("within %d node timeouts node %s has the greatest config epoch", patience, t.target)
+	}
+	if e.number("edge", 2) == 0 && s.maybe(e, "last slot") {
+		s.lendLastSlot(t)
+	}
+}
+
+// lendLastSlot moves the last slot of a shard, which has no keys, there and back.
+func (s *script) lendLastSlot(t transfer) {
+	last := s.shape().Slots(t.from).To
+	s.do("slots %d-%d are moved from node %s to node %s", last, last, t.source, t.target)
+	s.wait(1) // as in interruptedMove
+	s.do("slots %d-%d are moved from node %s to node %s", last, last, t.target, t.source)
 }
 
 // open moves a part of the first slot. There must be at least three keys in it.
 func (s *script) open(t transfer) {
 	s.do("slot %d is migrating from node %s to node %s", t.first, t.source, t.target)
+	s.do("CLUSTER NODES on node %s shows slot %d migrating to %s", t.source, t.first, t.target)
 	if s.keys >= keysPerSlot {
 		s.do("node %s migrates a third of the keys of slot %d to node %s", t.source, t.first, t.target)
 	}
@@ -67,9 +94,7 @@ func (s *script) interruptedMove(e event) {
 		}
 		s.demandFailover(victim.shard, replica)
 	} else {
-		s.do(`a client sends "CLUSTER FAILOVER" to node %s`, replica)
-		s.await("node %s lists %s as a replica of %s", s.witness(), s.primary[victim.shard], replica)
-		s.primary[victim.shard] = replica
+		s.handOver(victim)
 	}
 	// Until the nodes know of each other's epochs, the claim of the target could lose.
 	s.wait(1)
@@ -77,6 +102,14 @@ func (s *script) interruptedMove(e event) {
 		s.add(demand, "the interrupted move of slot %d to the shard of node %s is completed", slot, s.primary[t.to])
 	}
 	s.owner[t.group] = t.to
+}
+
+// handOver replaces the primary of a shard by a planned failover.
+func (s *script) handOver(e event) {
+	replica := s.replica(e)
+	s.do(`a client sends "CLUSTER FAILOVER" to node %s`, replica)
+	s.await("node %s lists %s as a replica of %s", s.witness(), s.primary[e.shard], replica)
+	s.primary[e.shard] = replica
 }
 
 // primaryJoins makes its new primary of a replica, which takes its old place again when the round ends.
@@ -89,12 +122,35 @@ func (s *script) primaryJoins(e event) {
 	s.replicaRejoins(replica)
 	s.add(demand, "the cluster recovers")
 	there.target = s.replica(replica)
+	s.lend(there, false)
 	back := transfer{source: there.target, target: there.source, first: there.first}
-	for _, t := range []transfer{there, back} {
-		s.wait(1) // as in interruptedMove
-		s.do("slot %d is migrating from node %s to node %s", t.first, t.source, t.target)
-		s.add(demand, "the interrupted move of slot %d to the shard of node %s is completed", t.first, t.target)
+	// A primary that gives its last slot away follows the new owner, unless replicas may not migrate. This is so
+	// since Redis 7.0, as are scripts.
+	if !s.can.all(staysOption.String(), canScript) {
+		s.lend(back, false)
+	} else if s.maybe(e, "stays") {
+		s.set(staysOption, "node "+back.source)
+		s.lend(back, false)
+		s.do("for 1 node timeout node %s lists %s as a primary", back.source, back.source)
+	} else {
+		s.set(option{staysOption.name, "yes"}, "node "+back.source)
+		s.lend(back, s.keys >= keysPerSlot && s.maybe(e, "source first"))
+		s.do("within %d node timeouts node %s lists %s as a replica of %s", patience, back.source, back.source,
+			back.target)
 	}
+}
+
+// lend moves the first slot to or from a new primary. The source may learn of the end before the target.
+func (s *script) lend(t transfer, sourceFirst bool) {
+	s.wait(1) // as in interruptedMove
+	s.do("slot %d is migrating from node %s to node %s", t.first, t.source, t.target)
+	if !sourceFirst {
+		s.add(demand, "the interrupted move of slot %d to the shard of node %s is completed", t.first, t.target)
+		return
+	}
+	s.do("node %s migrates all keys of slot %d to node %s, 10 at a time", t.source, t.first, t.target)
+	s.do(`"CLUSTER SETSLOT %d NODE <%s.id>" sent to node %s gives simple "OK"`, t.first, t.target, t.source)
+	s.do("slot %d is assigned to node %s on every node", t.first, t.target)
 }
 
 func (s *script) atomicMove(e event) {
@@ -102,12 +158,19 @@ func (s *script) atomicMove(e event) {
 	if !possible {
 		return
 	}
-	if s.need(canMoveAtOnce); s.can[canImport] && e.number("import", 2) == 0 {
+	s.need(canMoveAtOnce)
+	if s.can[slowOption.String()] {
+		s.set(unhurriedOption, "node "+t.source)
+	}
+	if s.can[canImport] && e.number("import", 2) == 0 {
 		s.do(`a client sends "%s %d %d" to node %s`, canImport, t.first, t.last, t.target)
 		s.add(action, "within %d node timeouts node %s names %s as the owner of slot %d", patience, t.source, t.target,
 			t.last)
 	} else {
 		s.do("slots %d-%d are moved atomically from node %s to node %s", t.first, t.last, t.source, t.target)
+	}
+	if s.can[slowOption.String()] {
+		s.set(fastOption, "node "+t.source)
 	}
 	s.owner[t.group] = t.to
 }
@@ -119,15 +182,19 @@ func (s *script) abortedAtomicMove(e event) {
 	}
 	s.need(canMoveAtOnce)
 	s.set(slowOption, "node "+t.source)
-	s.undo("%s", option{slowOption.name, "0"}.step("node "+t.source))
 	s.do("an atomic move of slots %d-%d from node %s to node %s begins", t.first, t.last, t.source, t.target)
-	s.wait(1)
-	if s.replicas > 0 && s.can.all(canKill, canRestart, canElect) && s.maybe(e, "kill") {
-		s.fail(t.target, killed)
-		s.demandFailover(t.to, s.replica(event{shard: t.to, chance: e.chance}))
-	} else {
+	s.do("for 1 node timeout node %s shows no key of a slot that it does not serve", t.target)
+	victim := event{shard: pick(e, "end", t.to, t.from), chance: e.chance}
+	switch {
+	case s.replicas > 0 && s.can.all(canKill, canRestart, canElect) && s.maybe(e, "kill"):
+		s.fail(s.primary[victim.shard], killed)
+		s.demandFailover(victim.shard, s.replica(victim))
+	case s.replicas > 0 && s.maybe(e, "failover"):
+		s.handOver(victim)
+	default:
 		s.add(premise, "the atomic move is cancelled") // unless it has ended
 	}
+	s.undo("%s", fastOption.step("node "+t.source))
 	s.doubtful[t.group] = true
 }
 

@@ -18,8 +18,8 @@ type history struct {
 	watched             bool // there is a proxy for the lookout, even if no event needs one
 	options             []option
 	controllers         int
-	slots, keys         int // of the load: slots of each shard, and keys of each slot
-	expiries, scripts   bool
+	slots, keys         int      // of the load: slots of each shard, and keys of each slot
+	load                []string // its parts
 	rounds              [][]event
 }
 
@@ -100,11 +100,11 @@ func draw(seed uint64, number int, can abilities, control bool, allowed []*kind)
 func drawCluster(r *rand.Rand, can abilities, control bool) history {
 	shape := shapes[r.IntN(len(shapes))]
 	h := history{primaries: shape[0], replicas: shape[1], slots: slotsPerShard, keys: keysPerSlot,
-		appendOnly: r.IntN(2) == 0 && can[canAppend], expiries: r.IntN(4) > 0 && can[canExpire],
-		scripts: r.IntN(3) == 0 && can[canScript], twoDatabases: r.IntN(4) == 0 && can[canSelect],
-		threads: r.IntN(optionOneIn) == 0 && can[canThread],
-		secured: r.IntN(optionOneIn) == 0 && can[canSecure] && !control,
-		watched: r.IntN(4) > 0 && can.all(canProxy, canReadBus)}
+		appendOnly: r.IntN(2) == 0 && can[canAppend], load: drawLoad(r, can),
+		twoDatabases: r.IntN(4) == 0 && can[canSelect],
+		threads:      r.IntN(optionOneIn) == 0 && can[canThread],
+		secured:      r.IntN(optionOneIn) == 0 && can[canSecure] && !control,
+		watched:      r.IntN(4) > 0 && can.all(canProxy, canReadBus)}
 	for _, o := range slices.Concat(options, appendOptions) {
 		if r.IntN(optionOneIn) == 0 && can[o.String()] && (h.appendOnly || slices.Contains(options, o)) {
 			h.options = append(h.options, o)

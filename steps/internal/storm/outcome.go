@@ -39,7 +39,7 @@ func (o *outcome) fails(cause string) bool { return o.verdict == reports.Fail &&
 // wrongData matches what an audit expects of the keys. The audit goes by the failovers that it has seen, whatever has
 // caused them.
 var wrongData = regexp.MustCompile(
-	`^(every acknowledged write|no value|no write|acknowledged writes in|the expiry|both writes)`)
+	`^(every acknowledged write|no value|no write|acknowledged writes in|on every replica|ASKING that|the expiry|both writes)`)
 
 // excusedByController matches the warning with which an operation fails by design (docs/control.md).
 var excusedByController = regexp.MustCompile(`may have come back`)
@@ -123,8 +123,7 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},
 	{regexp.MustCompile(`same roles and slots on every node, got \w+ as a primary with slots .* as a primary with slots`),
 		"bus/claims/20", []string{canRestart}},
-	{regexp.MustCompile(`(?m)^an audit finds .*: expected (every acknowledged write|no value|no write|both writes)`),
-		"atomic/changes/7", []string{canSelect, canMoveAtOnce}},
+	{regexp.MustCompile(`expected no open slot, got slot \d+ importing`), "migration/closed/5", nil},
 }
 
 // knownFault returns the fault of the target's release that explains a failure, or nil.

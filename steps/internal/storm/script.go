@@ -96,19 +96,6 @@ func write(h history, can abilities) *script {
 	return s
 }
 
-// with returns the end of the step that starts the load.
-func (h *history) with() string {
-	switch {
-	case h.expiries && h.scripts:
-		return " with expiries and scripts"
-	case h.expiries:
-		return " with expiries"
-	case h.scripts:
-		return " with scripts"
-	}
-	return ""
-}
-
 func (s *script) writeRound(events []event) {
 	s.round = roundScript{events: events}
 	first := len(s.lines)
@@ -146,6 +133,7 @@ func (s *script) endRound() {
 	}
 	s.demandNoNeedlessWork()
 	s.add(demand, "an audit finds every write, except those that the protocol allows to be lost")
+	s.checkLoad()
 }
 
 // demandNoNeedlessWork looks at the shards that the events of the round give no reason for an election, or for a full

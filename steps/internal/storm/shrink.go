@@ -92,8 +92,7 @@ func simplified(s *script) (all []history) {
 		func(h *history) { h.controllers = min(h.controllers, 1) },
 		func(h *history) { h.slots = 1 },
 		func(h *history) { h.keys = 1 },
-		func(h *history) { h.expiries = false },
-		func(h *history) { h.scripts = false },
+		func(h *history) { h.load = nil },
 		func(h *history) { h.twoDatabases = false },
 		func(h *history) { h.threads = false },
 		func(h *history) { h.secured = false },
@@ -112,6 +111,7 @@ func simplified(s *script) (all []history) {
 		func(h *history) { h.controllers = 0 },
 		func(h *history) { h.keys = cmp.Or(h.keys/2, 1) },
 	)
+	changes = append(changes, lighterLoads(s.load)...)
 	for _, detail := range s.details {
 		changes = append(changes, without(detail))
 	}

@@ -92,7 +92,7 @@ func TestShrinksToWhatMatters(t *testing.T) {
 		t.Fatalf("exit code %d with %d findings", code, len(s.Findings))
 	}
 	f := s.Findings[0]
-	if f.Title != "expected every acknowledged write" || f.Events != "atomic-move, then all-restart" || f.Steps != 10 ||
+	if f.Title != "expected every acknowledged write" || f.Events != "atomic-move, then all-restart" || f.Steps != 12 ||
 		f.Failures != finalTries || len(f.Histories) < 2 ||
 		!strings.Contains(f.Feature(), "Given a cluster of 3 primaries\n    And audited clients write to 1 key in") {
 		t.Errorf("the finding is %+v:\n%s", f, f.Feature())

@@ -14,6 +14,8 @@ type Auditor interface {
 	BeforeFault(kind string, nodes []string)
 	// BeforeFailover says that a replica is asked to take over; forced means with FORCE or TAKEOVER.
 	BeforeFailover(replica string, forced bool)
+	// BeforeMigrate says that a node is asked to send keys to another.
+	BeforeMigrate(from, to string, keys []string)
 	// End stops its clients, and returns what it has observed.
 	End() []record.Observation
 }

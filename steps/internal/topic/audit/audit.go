@@ -1,11 +1,14 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -32,6 +35,9 @@ type audit struct {
 	clients        []*client
 	watchers       []*watcher
 	gate           sync.RWMutex // clients hold it for each turn; locking it pauses them
+	// hushed stops publishing while a cluster recovers. The proxy can lose a ping, which TCP cannot, and a node repeats
+	// it only when the other has been silent.
+	hushed atomic.Bool
 
 	mutex      sync.Mutex
 	round      *round
@@ -43,6 +49,8 @@ type audit struct {
 	observed   []record.Observation
 	seen       map[record.State]bool // in this round
 	unexpected string                // the first error that a cluster has no reason to give
+	unblocked  string                // the first UNBLOCKED that a blocked client has got in place of a redirection
+	breach     *breach               // the first reply that no fault excuses
 }
 
 // End implements world.Auditor.
@@ -61,6 +69,15 @@ func (a *audit) BeforeFailover(replica string, forced bool) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.round.requests[replica], a.requested[replica] = forced || a.round.requests[replica], time.Now()
+}
+
+// BeforeMigrate implements world.Auditor.
+func (a *audit) BeforeMigrate(from, to string, keys []string) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	for _, key := range keys {
+		a.round.cross(key, from, to, true)
+	}
 }
 
 // BeforeFault implements world.Auditor.
@@ -150,6 +167,36 @@ func (a *audit) noteRefusal(node string, reply wire.Value, command []string) {
 	if a.unexpected == "" && !slices.Contains(expectedErrors, reply.ErrorCode()) {
 		a.unexpected = fmt.Sprintf("%s from node %s in answer to %s", reply, node, show.Command(command))
 	}
+}
+
+func (a *audit) noteAsk(key, from, to string) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.round.cross(key, from, to, false)
+}
+
+func (a *audit) noteUnblocked(text string) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.unblocked = cmp.Or(a.unblocked, text)
+}
+
+func (a *audit) noteBreach(b *breach) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.breach = cmp.Or(a.breach, b)
+}
+
+// someReplica returns a node that has last said that it follows a primary, or -1.
+func (a *audit) someReplica(primary string, r *rand.Rand) int {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	for _, i := range r.Perm(len(a.nodes)) {
+		if a.names[a.lines[a.nodes[i].name].PrimaryID] == primary {
+			return i
+		}
+	}
+	return -1
 }
 
 // replicasOf returns how many replicas the shard of a node had when the round began.

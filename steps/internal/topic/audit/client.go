@@ -1,212 +1,269 @@
 package audit
 
 import (
-	"context"
+	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
+	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
-	"github.com/clusterspec/clusterspec/steps/internal/workload"
 )
 
 const (
 	// turnPause is the time between two writes of a client. It keeps the load small, so that many clusters can share a
-	// machine.
-	turnPause = 15 * time.Millisecond
-	// mostRedirections bounds the redirections of one write. After that, it counts as refused.
-	mostRedirections = 5
+	// machine. So does retryPause, which blocked clients and subscribers wait after an error.
+	turnPause  = 15 * time.Millisecond
+	retryPause = 100 * time.Millisecond
 	// One write in waitEvery is followed by WAIT, with a timeout of waitMillis.
 	waitEvery  = 8
 	waitMillis = "30"
+	// One write in copyEvery is followed by a copy of its key.
+	copyEvery = 16
 )
 
-// expectedErrors are the codes with which a node may refuse a write while its cluster changes. One to several keys may
-// also get TRYAGAIN.
-var expectedErrors = []string{"MOVED", "ASK", "CLUSTERDOWN", "LOADING", "READONLY", "MASTERDOWN", "NOREPLICAS",
-	"UNBLOCKED"}
+// errNotRead says that a node has not served a read.
+var errNotRead = errors.New("the key was not read")
 
 // client writes the keys of one slot in one database, and never repeats a write.
 type client struct {
-	*audit
-	slot     int
-	database int
-	keys     []*key
-	random   *rand.Rand
-	turns    int
-	at       int                // the node that it takes for the owner
-	conns    map[int]*wire.Conn // by node
+	*caller
+	slot        int
+	keys        []*key
+	waiters     map[*key]*waiter
+	subscribers []*subscriber
+	replicas    *caller // reads from replicas
+	turns       int
 	// unconfirmed has the latest writes, if one node has acknowledged all of them without anything in between.
 	unconfirmed []*write
-	surprise    string // describes the first reply of the round that only a loss explains
+	// surprise is the first reply of the round that only a loss explains, and stale the first such read from a replica.
+	surprise, stale *breach
 
 	writes atomic.Int64 // that were acknowledged in this round
 	served atomic.Int64 // when its last acknowledged write was sent, in Unix nanoseconds
 }
 
+func newClient(a *audit, slot, database, keys int, seed uint64) *client {
+	c := &client{caller: newCaller(a, database, rand.New(rand.NewPCG(seed, uint64(2*slot+database)))), slot: slot,
+		waiters: map[*key]*waiter{}}
+	c.replicas = c.another()
+	for i, kind := range a.load.kinds(keys) {
+		k := &key{name: c.name(i), kind: kind, slot: slot}
+		k.begin(make([]content, len(k.names())))
+		if c.keys = append(c.keys, k); kind.isAwaited() {
+			c.waiters[k] = newWaiter(c.another(), k)
+		}
+	}
+	if a.load.subscriptions && database == 0 {
+		c.subscribers = append(c.subscribers, newSubscriber(c.another(), c.name("shard"), true))
+		if len(a.clients) == 0 { // one is enough, since its messages go to all nodes
+			c.subscribers = append(c.subscribers, newSubscriber(c.another(), c.name("all"), false))
+		}
+	}
+	return c
+}
+
+// name returns a name in the client's slot.
+func (c *client) name(suffix any) string {
+	return fmt.Sprintf("{%s}%v", sample.KeyOfSlot(c.slot), suffix)
+}
+
+// start starts the client and those who wait for what it writes.
+func (c *client) start() {
+	for _, w := range c.waiters {
+		c.running.Go(w.run)
+	}
+	for _, s := range c.subscribers {
+		c.running.Go(s.run)
+	}
+	c.running.Go(c.run)
+}
+
 func (c *client) run() {
-	defer c.disconnect()
 	for c.ctx.Err() == nil {
 		c.gate.RLock()
 		c.turn()
 		c.gate.RUnlock()
 		time.Sleep(turnPause)
 	}
+	c.gate.RLock() // an audit uses the connections too
+	defer c.gate.RUnlock()
+	c.disconnect()
+	c.replicas.disconnect()
 }
 
-// turn writes one key. It takes them in turn, so that all exist soon.
+// turn writes one key. It takes them in turn, so that all exist soon. After the last, it publishes.
 func (c *client) turn() {
 	k := c.keys[c.turns%len(c.keys)]
-	if c.turns++; k.isRetired() {
+	if c.turns++; c.turns%len(c.keys) == 0 && !c.hushed.Load() {
+		for _, s := range c.subscribers {
+			s.publish(c.caller)
+		}
+	}
+	if k.isRetired() {
 		return
 	}
-	if k.kind == register && !k.inDoubt && k.latest.expiry != soon {
+	if k.kind.isRegister() && k.latest.expiry != soon {
 		c.read(k)
 	}
-	w, commands := k.next(c.random, c.load)
-	sent := time.Now()
-	reply, node, outcome := c.do(commands)
-	w.outcome, w.node, w.at = outcome, c.nodes[node].name, time.Now()
-	k.add(w)
-	if outcome == unknown {
-		c.observeOnce(record.UnknownOutcome, w.node)
+	if w := c.waiters[k]; w != nil && c.random.IntN(dismissEvery) == 0 {
+		w.dismiss(c.caller)
 	}
-	if outcome != acknowledged {
+	w, node := c.write(k)
+	if w.outcome != acknowledged {
 		return
 	}
+	if c.random.IntN(waitEvery) == 0 && c.wait(node) && c.load.replicaReads {
+		c.readFromReplica(k, w.node)
+	}
+	if c.load.copies && c.random.IntN(copyEvery) == 0 {
+		c.copy(k)
+	}
+}
+
+// write makes the next write of a key, and returns it with its node.
+func (c *client) write(k *key) (*write, int) {
+	w, r := k.next(c.random, c.load)
+	w.sent = time.Now()
+	var reply wire.Value
+	var node int
+	if r.undeclared {
+		reply, node, w.outcome = c.tryOnce(r.commands[0])
+	} else {
+		reply, node, w.outcome = c.do(k.names()[0], r.commands...)
+	}
+	if r.discarded {
+		w.outcome = refused
+	}
+	w.node, w.at = c.nodes[node].name, time.Now()
+	k.add(w)
+	if w.outcome == unknown {
+		c.observeOnce(record.UnknownOutcome, w.node)
+	}
+	if w.outcome != acknowledged {
+		return w, node
+	}
 	c.writes.Add(1)
-	c.served.Store(sent.UnixNano())
-	c.expect(k.expectedReply(w), reply, node, commands)
-	if len(c.unconfirmed) > 0 && c.unconfirmed[0].node != w.node {
+	c.served.Store(w.sent.UnixNano())
+	if want := k.expectedReply(w); want != "" && reply.String() != want {
+		c.noteSurprise(reply, want, node, r.commands[min(1, len(r.commands)-1)])
+	}
+	if c.strayed || len(c.unconfirmed) > 0 && c.unconfirmed[0].node != w.node {
 		c.unconfirmed = nil
 	}
-	if c.unconfirmed = append(c.unconfirmed, w); c.random.IntN(waitEvery) == 0 {
-		c.wait(node)
+	c.unconfirmed, c.strayed = append(c.unconfirmed, w), false
+	return w, node
+}
+
+// tryOnce sends a command that a node may refuse for any reason, and whose redirection is not about the client's slot.
+func (c *client) tryOnce(command []string) (reply wire.Value, node int, o outcome) {
+	node = c.at
+	replies, o := c.send(node, command)
+	switch {
+	case o != acknowledged:
+		return reply, node, c.tryAnother(o)
+	case replies[0].IsError():
+		return replies[0], node, refused
 	}
+	return replies[0], node, acknowledged
 }
 
 // read checks that a register has the value of its last write.
 func (c *client) read(k *key) {
-	want := "null bulk"
-	if k.latest.values != nil {
-		want = fmt.Sprintf(`bulk "%d"`, k.latest.number())
-	}
-	commands := [][]string{k.readCommand(k.name)}
-	if reply, node, outcome := c.do(commands); outcome == acknowledged {
-		c.expect(want, reply, node, commands)
+	command := k.readCommand(k.name)
+	reply, node, o := c.do(k.name, command)
+	if o == acknowledged && !slices.Equal(k.parse(reply), k.latest.values) {
+		c.noteSurprise(reply, "the reply for "+content{values: k.latest.values}.String(), node, command)
 	}
 }
 
-// expect keeps the first reply that differs. The audit decides later whether a fault explains it.
-func (c *client) expect(want string, reply wire.Value, node int, commands [][]string) {
-	if got := reply.String(); want != "" && got != want && c.surprise == "" {
-		c.surprise = fmt.Sprintf("%s instead of %s from node %s in answer to %s", got, want, c.nodes[node].name,
-			show.Command(commands[min(1, len(commands)-1)]))
-	}
+// noteSurprise keeps the first reply that differs. The audit decides later whether a fault explains it.
+func (c *client) noteSurprise(got wire.Value, want string, node int, command []string) {
+	c.surprise = cmp.Or(c.surprise, breaks(ruleReply, "%s instead of %s from node %s in answer to %s", got, want,
+		c.nodes[node].name, show.Command(command)))
 }
 
-// wait marks the latest writes as replicated if all replicas of the node have them.
-func (c *client) wait(node int) {
+// wait marks the latest writes as replicated if all replicas of the node have them, and reports whether they do.
+func (c *client) wait(node int) bool {
 	replicas := c.replicasOf(c.nodes[node].name)
 	if replicas == 0 {
-		return
+		return false
 	}
-	replies, outcome := c.send(node, [][]string{{"WAIT", fmt.Sprint(replicas), waitMillis}})
+	replies, outcome := c.send(node, []string{"WAIT", fmt.Sprint(replicas), waitMillis})
 	if outcome != acknowledged || replies[0].IsError() {
 		c.unconfirmed = nil
-	} else if n, _ := replies[0].Int(); int(n) >= replicas {
-		for _, w := range c.unconfirmed {
-			w.replicated = true
-		}
-		c.unconfirmed = nil
+		return false
 	}
-}
-
-// do sends one command or a transaction, and follows redirections. It returns the last reply and its node.
-func (c *client) do(commands [][]string) (reply wire.Value, node int, o outcome) {
-	node, sent := c.at, commands
-	for range mostRedirections {
-		replies, o := c.send(node, sent)
-		if o != acknowledged {
-			return reply, node, c.tryAnother(o)
-		}
-		if reply = replies[len(replies)-1]; !reply.IsError() {
-			return reply, node, acknowledged
-		}
-		c.unconfirmed = nil
-		reply = replies[slices.IndexFunc(replies, wire.Value.IsError)] // the cause of EXECABORT
-		next := c.redirection(reply)
-		switch code := reply.ErrorCode(); {
-		case code == "MOVED" && next >= 0:
-			node, sent, c.at = next, commands, next
-		case code == "ASK" && next >= 0:
-			c.observeOnce(record.Asked, c.nodes[node].name)
-			node, sent = next, slices.Concat([][]string{{"ASKING"}}, commands)
-		case code == "TRYAGAIN" && (len(commands) > 1 || c.movesByAdapter):
-			return reply, node, refused
-		default:
-			c.noteRefusal(c.nodes[node].name, reply, commands[0])
-			return reply, node, c.tryAnother(refused)
-		}
+	if n, _ := replies[0].Int(); int(n) < replicas {
+		return false
 	}
-	return reply, node, c.tryAnother(refused)
+	for _, w := range c.unconfirmed {
+		w.replicated = true
+	}
+	c.unconfirmed = nil
+	return true
 }
 
-// tryAnother makes the client ask another node next, and returns its argument.
-func (c *client) tryAnother(o outcome) outcome {
-	c.at, c.unconfirmed = c.random.IntN(len(c.nodes)), nil
-	return o
-}
-
-// redirection returns the node whose address ends an error, or -1. The host may be missing.
-func (c *client) redirection(reply wire.Value) int {
-	addr := reply.Text[strings.LastIndexByte(reply.Text, ' ')+1:]
-	return slices.IndexFunc(c.nodes, func(n node) bool {
-		return n.addr == addr || strings.HasPrefix(addr, ":") && strings.HasSuffix(n.addr, addr)
+// readFromReplica checks a key on a replica of a primary, after WAIT has found its last write on all of them.
+func (c *client) readFromReplica(k *key, primary string) {
+	node := c.someReplica(primary, c.random)
+	if node < 0 || k.kind.isPopped() {
+		return
+	}
+	got, err := k.read(func(command []string) (wire.Value, error) {
+		replies, o := c.replicas.send(node, []string{"READONLY"}, command)
+		if o != acknowledged || replies[1].IsError() {
+			return wire.Value{}, errNotRead
+		}
+		return replies[1], nil
 	})
-}
-
-// send sends commands in one write. The outcome is acknowledged if all got a reply.
-func (c *client) send(node int, commands [][]string) ([]wire.Value, outcome) {
-	ctx, cancel := context.WithTimeout(c.ctx, c.nodeTimeout)
-	defer cancel()
-	if c.conns[node] == nil {
-		conn, err := wire.Dial(ctx, c.nodes[node].addr)
-		if err != nil {
-			return nil, refused
-		}
-		if c.trace != nil {
-			conn.Trace(func(e wire.Exchange) { c.trace(c.nodes[node].name, e) })
-		}
-		if workload.Select(ctx, conn, c.database) != nil {
-			return nil, refused
-		}
-		c.conns[node] = conn
-	}
-	replies, err := c.conns[node].Pipeline(ctx, commands...)
 	if err != nil {
-		c.conns[node].Close()
-		delete(c.conns, node)
-		return nil, unknown
+		return
 	}
-	return replies, acknowledged
+	c.observeOnce(record.ReplicaRead, c.nodes[node].name)
+	if _, b := k.judge(got, noLoss); b != nil {
+		c.stale = cmp.Or(c.stale, breaks(ruleReplica, "on node %s: %s", c.nodes[node].name, b.text))
+	}
 }
 
-func (c *client) disconnect() {
-	for _, conn := range c.conns {
-		conn.Close()
+// copy copies a key with DUMP and RESTORE, and checks the copy.
+func (c *client) copy(k *key) {
+	if k.kind.isRegister() || k.kind.isPopped() || k.kind == pair {
+		return
 	}
-	clear(c.conns)
+	payload, _, o := c.do(k.name, []string{"DUMP", k.name})
+	if o != acknowledged || payload.Null {
+		return
+	}
+	name := c.name("copy")
+	if _, _, o = c.do(name, []string{"RESTORE", name, "0", payload.Text, "REPLACE"}); o != acknowledged {
+		return
+	}
+	got, err := k.read(func(command []string) (wire.Value, error) {
+		// After a loss, the name may have the copy of a key of another type.
+		reply, _, o := c.tryOnce(slices.Replace(command, 1, 2, name))
+		if o != acknowledged {
+			return reply, errNotRead
+		}
+		return reply, nil
+	})
+	if err != nil {
+		return
+	}
+	if _, b := k.judge(got, noLoss); b != nil {
+		c.surprise = cmp.Or(c.surprise, breaks(ruleReply, "in a copy by DUMP and RESTORE: %s", b.text))
+	}
 }
 
 // begin starts a round. New connections keep a node's earlier restart from making an outcome unknown.
 func (c *client) begin() {
 	c.disconnect()
-	c.unconfirmed, c.surprise = nil, ""
+	c.replicas.disconnect()
+	c.unconfirmed, c.surprise, c.stale = nil, nil, nil
 	c.writes.Store(0)
 }

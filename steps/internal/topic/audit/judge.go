@@ -15,6 +15,11 @@ const (
 	ruleExpiry   = "the expiry that a key was given"
 	ruleTogether = "both writes of a transaction, or neither"
 	ruleReply    = "replies that follow from the writes before them, while nothing fails"
+	ruleReplica  = "on every replica, the writes that WAIT has found there"
+	ruleAsking   = "ASKING that applies to one command or transaction"
+	ruleServed   = "a blocked client that is served, redirected or disconnected"
+	ruleListens  = "a subscriber that gets messages, or is unsubscribed or disconnected"
+	ruleHeard    = "every message that was published during a subscription"
 )
 
 // breach is a rule that a key breaks.
@@ -28,7 +33,10 @@ func breaks(rule, format string, args ...any) *breach {
 type allowance struct {
 	everything bool // even what it held before, and older values may have returned
 	mayLose    func(*write) bool
+	calm       bool // nothing has happened to the primaries of its slot
 }
+
+var noLoss = allowance{mayLose: func(*write) bool { return false }, calm: true}
 
 // judge compares what was read with the writes of the round. It returns how many acknowledged writes are missing.
 func (k *key) judge(got []content, allowed allowance) (lost int, b *breach) {
@@ -39,7 +47,8 @@ func (k *key) judge(got []content, allowed allowance) (lost int, b *breach) {
 		switch k.kind {
 		case counter:
 			lost, b = k.judgeCounter(got[i].number(), allowed)
-		case register:
+		case listQueue, zsetQueue: // judgeTakings does the rest
+		case register, deadline:
 			lost, b = k.judgeRegister(got[i], allowed)
 		default:
 			lost, b = k.judgeElements(name, k.before[i].values, got[i].values, allowed)
@@ -72,6 +81,9 @@ func (k *key) judgeValues(name string, got content) *breach {
 		}
 		seen[v] = true
 	}
+	if got.mistimed != "" {
+		return breaks(ruleExpiry, "%s of %s", got.mistimed, name)
+	}
 	if k.kind != register && got.expiry != never {
 		return breaks(ruleExpiry, "an expiry of %s, which was given none", name)
 	}
@@ -103,6 +115,9 @@ func (k *key) judgeElements(name string, before, got []int64, allowed allowance)
 		if w.outcome == unknown {
 			delete(left, w.number)
 			unordered[w.number] = true
+		}
+		if w.result.expiry == soon {
+			continue
 		}
 		if w.outcome == acknowledged && !find(w.number) && b == nil && !allowed.mayLose(w) {
 			b = breaks(ruleKept, "no %d in %s, %s", w.number, name, w.describe())

@@ -87,13 +87,13 @@ func TestJudgeTransactionsAndExpiries(t *testing.T) {
 		got   content
 		rule  string
 	}{
-		{soon, content{}, ""}, {soon, content{one, soon}, ""}, {remote, content{one, remote}, ""},
-		{soon, content{one, never}, ruleExpiry}, {never, content{one, remote}, ruleExpiry},
-		{remote, content{}, ruleKept},
+		{soon, content{}, ""}, {soon, content{values: one, expiry: soon}, ""},
+		{remote, content{values: one, expiry: remote}, ""}, {soon, content{values: one}, ruleExpiry},
+		{never, content{values: one, expiry: remote}, ruleExpiry}, {remote, content{}, ruleKept},
 	} {
 		k := history(register, nil, "")
 		k.last = 1
-		k.begin([]content{{one, c.given}})
+		k.begin([]content{{values: one, expiry: c.given}})
 		if _, b := k.judge([]content{c.got}, anyLoss); (b == nil) != (c.rule == "") || b != nil && b.rule != c.rule {
 			t.Errorf("%v after an expiry of %v gives %+v, want the rule %q", c.got, time.Duration(c.given), b, c.rule)
 		}
@@ -119,6 +119,14 @@ func TestAllowance(t *testing.T) {
 			r.promotion("A1", "A")
 		}
 	}
+	moved := func(from, to string, migrated bool, dies string) func(*round) {
+		return func(r *round) {
+			r.holds("B", slot)
+			r.fault("kill", dies, true)
+			r.promotion(dies+"1", dies)
+			r.cross("k", from, to, migrated)
+		}
+	}
 	for name, c := range map[string]struct {
 		happen func(*round)
 		want   string // which writes may be lost
@@ -139,11 +147,26 @@ func TestAllowance(t *testing.T) {
 		"a move":                    {func(r *round) { r.holds("B", slot) }, "none"},
 		"a move and a replica dies": {func(r *round) { r.holds("B", slot); r.fault("kill", "B1", false) }, "none"},
 		"the target of a move dies": {func(r *round) { r.holds("B", slot); r.fault("kill", "B", true) }, "all"},
+
+		"an empty node after a planned failover": {func(r *round) {
+			r.restart("A1", false)
+			request(false)(r)
+		}, "all"},
+
+		"the key has left a source that dies":    {moved("A", "B", true, "A"), "all"},
+		"the key has reached a target that dies": {moved("A", "B", true, "B"), "all"},
+		"the key leaves the source's successor":  {moved("A1", "B", true, "A"), "unreplicated"},
+		"the key reaches the target's successor": {moved("A", "B1", true, "B"), "none"},
+		"the key has moved unseen":               {moved("A1", "B", false, "A"), "all"},
+		"the key was asked for before": {func(r *round) {
+			r.cross("k", "A", "B", false)
+			moved("A", "B1", true, "B")(r)
+		}, "all"},
 	} {
 		r := newRound(map[string]string{"A": "A", "A1": "A", "B": "B", "B1": "B"})
 		r.holds("A", slot)
 		c.happen(r)
-		allowed, got := r.allowance(slot), "none"
+		allowed, got := r.allowance(&key{name: "k", slot: slot}), "none"
 		switch {
 		case allowed.everything:
 			got = "all"

@@ -44,7 +44,18 @@ func (t *topic) recovers() error {
 			_, _ = m.Ask(t.Ctx, "CONFIG", "SET", "repl-diskless-sync-delay", "0")
 		}
 	}
-	return t.Within(t.patience(), func() error { _, err := t.healthyView(); return err })
+	t.audit.hushed.Store(true)
+	defer t.audit.hushed.Store(false)
+	if err := t.Within(t.patience(), func() error { _, err := t.healthyView(); return err }); err != nil {
+		return err
+	}
+	if err := t.lookAtAll(); err != nil {
+		return err
+	}
+	t.audit.mutex.Lock()
+	defer t.audit.mutex.Unlock()
+	clear(t.audit.round.restarted) // every replica has the keys of its primary
+	return nil
 }
 
 // recoversWithRoles then gives the nodes the roles that later steps rely on, as an operator would, since elections have

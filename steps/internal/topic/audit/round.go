@@ -25,6 +25,9 @@ type shard struct {
 	unplanned int       // failovers that did not wait for the replica to catch up
 	unsynced  time.Time // a primary has returned without the writes after this; zero: none has
 	emptied   bool      // a node has led it that may have lost everything
+	// regrouped says that it has got or lost a replica, so that the count of WAIT may include another one.
+	regrouped bool
+	restarted bool // one of its nodes has
 }
 
 // round has what has happened since all keys were last read. It is pure.
@@ -35,7 +38,16 @@ type round struct {
 	requests  map[string]bool // replicas that were asked to take over: whether by force
 	suspected map[string]bool // nodes with a fault for which the others may replace them
 	down      map[string]shutdown
-	restarted map[string]bool
+	restarted map[string]bool      // nodes that have, and were not seen to catch up since
+	disturbed map[string]bool      // nodes that had a fault as primaries, or were replaced
+	crossings map[string]*crossing // by the name of a key
+	faulty    bool                 // any node or link had a fault
+}
+
+// crossing is the way of a key from one shard to another.
+type crossing struct {
+	ends     []string // the nodes that have sent it or got it, or between which ASK has sent a client
+	migrated bool     // a step has named it in MIGRATE
 }
 
 // shutdown says when a node went down, and with what.
@@ -47,7 +59,8 @@ type shutdown struct {
 // newRound starts a round. primaries has the primary of each node, which may be the node itself.
 func newRound(primaries map[string]string) *round {
 	r := &round{shards: map[string]*shard{}, holders: map[int][]*shard{}, requests: map[string]bool{},
-		suspected: map[string]bool{}, down: map[string]shutdown{}, restarted: map[string]bool{}}
+		suspected: map[string]bool{}, down: map[string]shutdown{}, restarted: map[string]bool{},
+		disturbed: map[string]bool{}, crossings: map[string]*crossing{}}
 	for name, primary := range primaries {
 		if r.shards[name] = r.shardOf(primary); name != primary {
 			r.shards[name].replicas++
@@ -70,13 +83,27 @@ func (r *round) holds(node string, slot int) {
 	}
 }
 
+// cross records that a key, or a client that asks for it, is sent from one node to another.
+func (r *round) cross(key, from, to string, migrated bool) {
+	if r.crossings[key] == nil {
+		r.crossings[key] = &crossing{}
+	}
+	c := r.crossings[key]
+	c.migrated = c.migrated || migrated
+	for _, end := range []string{from, to} {
+		if !slices.Contains(c.ends, end) {
+			c.ends = append(c.ends, end)
+		}
+	}
+}
+
 // fault records a fault of a node or of one of its links.
 func (r *round) fault(kind, node string, isPrimary bool) {
 	if kind == "heal" || kind == "resume" || kind == "tear" {
 		return
 	}
-	if isPrimary {
-		r.shardOf(node).disturbed = true
+	if r.faulty = true; isPrimary {
+		r.shardOf(node).disturbed, r.disturbed[node] = true, true
 	}
 	if kind != "hold" && kind != "break" { // the bus goes on
 		r.suspected[node] = true
@@ -87,7 +114,7 @@ func (r *round) fault(kind, node string, isPrimary bool) {
 func (r *round) restart(node string, isPrimary bool) {
 	s, down := r.shardOf(node), r.down[node]
 	delete(r.down, node)
-	r.restarted[node] = true
+	r.restarted[node], s.restarted = true, true
 	switch since := down.at.Add(-unsyncedFor); {
 	case !isPrimary:
 	case down.kept == keepsNothing:
@@ -103,10 +130,13 @@ func (r *round) promotion(replica, primary string) (planned, forced bool) {
 	delete(r.requests, replica)
 	planned = requested && !forced && !r.suspected[primary]
 	s := r.shardOf(primary)
-	if s.disturbed = true; !planned {
+	s.disturbed, r.disturbed[primary] = true, true
+	// Even a planned failover may end with a node that has restarted after its election.
+	s.emptied = s.emptied || r.restarted[replica]
+	if !planned {
 		s.unplanned++
 		// The second of two may elect a node that has not caught up since the first.
-		s.emptied = s.emptied || s.unplanned > 1 || r.restarted[replica] || r.shardOf(replica) != s
+		s.emptied = s.emptied || s.unplanned > 1 || r.shardOf(replica) != s
 	}
 	return planned, forced
 }
@@ -116,16 +146,42 @@ func (r *round) isCalm(slot int) bool {
 	return !slices.ContainsFunc(r.holders[slot], func(s *shard) bool { return s.disturbed })
 }
 
-// allowance says what the keys of a slot may have lost. A key that moves is new to its target, whatever its age, and
-// a replica need not know that a slot is open: so nothing is safe in a slot that moves between disturbed shards.
-func (r *round) allowance(slot int) allowance {
+// isSteady reports whether a slot has stayed in one calm shard, whose replicas have stayed too.
+func (r *round) isSteady(slot int) bool {
 	holders := r.holders[slot]
+	return len(holders) == 1 && !holders[0].disturbed && !holders[0].regrouped && !holders[0].restarted
+}
+
+// isQuiet reports whether a slot is steady, and no node has had a fault or has left the cluster.
+func (r *round) isQuiet(slot int) bool {
+	for _, s := range r.shards {
+		if s.regrouped {
+			return false
+		}
+	}
+	return !r.faulty && r.isSteady(slot)
+}
+
+// hasCrossedSafely reports whether a key is known to have moved only between nodes to which nothing has happened.
+func (r *round) hasCrossedSafely(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool {
+		c := r.crossings[name]
+		return c == nil || !c.migrated || slices.ContainsFunc(c.ends, func(end string) bool { return r.disturbed[end] })
+	})
+}
+
+// allowance says what a key may have lost. A key that moves is new to its target, whatever its age, and a replica need
+// not know that a slot is open: so all of a key is at risk if its source or its target fails. One that has waited
+// until their successors were in place is not.
+func (r *round) allowance(k *key) allowance {
+	holders, calm := r.holders[k.slot], r.isCalm(k.slot)
 	return allowance{
-		everything: len(holders) > 1 && !r.isCalm(slot) ||
+		calm: calm,
+		everything: len(holders) > 1 && !calm && !r.hasCrossedSafely(k.names()) ||
 			slices.ContainsFunc(holders, func(s *shard) bool { return s.emptied }),
 		mayLose: func(w *write) bool {
 			s := r.shardOf(w.node)
-			return s.unplanned > 0 && !w.replicated || !s.unsynced.IsZero() && w.at.After(s.unsynced)
+			return s.unplanned > 0 && (!w.replicated || s.regrouped) || !s.unsynced.IsZero() && w.at.After(s.unsynced)
 		},
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
-	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
@@ -24,7 +22,7 @@ import (
 func (t *topic) auditActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`audited clients write to (\d+) keys? in each of the slots (\d+(?:, \d+)*)`+
-			`(?: with (expiries|scripts|expiries and scripts))?`, t.start),
+			`(?: with `+loadList+`)?`, t.start),
 		step.Define(`an audit finds every write, except those that the protocol allows to be lost`, t.auditKeys),
 	}
 }
@@ -33,6 +31,8 @@ func (t *topic) auditStatements() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`every audited client is served`, t.everyClientIsServed),
 		step.Define(`no audited client gets an unexpected error`, t.noUnexpectedError),
+		step.Define(`no blocked audited client has got UNBLOCKED in place of a redirection`, t.noneUnblocked),
+		step.Define(`node `+step.Node+` shows no key of a slot that it does not serve`, t.showsOnlyOwnKeys),
 	}
 }
 
@@ -62,7 +62,7 @@ func (t *topic) start(keys int, slotList, with string) error {
 			mostSlots, wire.Slots-1)
 	}
 	a := &audit{cluster: t.Cluster, nodeTimeout: t.NodeTimeout, trace: t.Trace.All,
-		load:  load{expiries: strings.Contains(with, "expiries"), scripts: strings.Contains(with, "scripts")},
+		load:  parseLoad(with),
 		round: newRound(nil), lines: map[string]wire.NodeLine{}, names: map[string]string{},
 		replaced: map[string]bool{}, receivers: map[string]bool{}, requested: map[string]time.Time{},
 		seen: map[record.State]bool{}}
@@ -77,7 +77,8 @@ func (t *topic) start(keys int, slotList, with string) error {
 			a.clients = append(a.clients, newClient(a, slot, database, keys, t.Random().Uint64()))
 		}
 	}
-	t.audit, t.Auditor, t.Writes, t.Reusable = a, a, &reports.Writes{Keys: keys * len(a.clients)}, false
+	t.audit, t.Auditor, t.Writes, t.Reusable = a, a, &reports.Writes{}, false
+	t.Writes.Keys = len(a.clients[0].keys) * len(a.clients)
 	if err := t.lookAtAll(); err != nil {
 		return err
 	}
@@ -86,21 +87,9 @@ func (t *topic) start(keys int, slotList, with string) error {
 		a.running.Go(w.run)
 	}
 	for _, c := range a.clients {
-		a.running.Go(c.run)
+		c.start()
 	}
 	return t.awaitWrites()
-}
-
-func newClient(a *audit, slot, database, keys int, seed uint64) *client {
-	c := &client{audit: a, slot: slot, database: database, conns: map[int]*wire.Conn{},
-		random: rand.New(rand.NewPCG(seed, uint64(2*slot+database)))}
-	tag := sample.KeyOfSlot(slot)
-	for i := range keys {
-		k := &key{name: fmt.Sprintf("{%s}%d", tag, i), kind: kinds[i%len(kinds)], slot: slot}
-		k.begin(make([]content, len(k.names())))
-		c.keys = append(c.keys, k)
-	}
-	return c
 }
 
 // lookAtAll makes sure that the watchers have seen the present state of all running nodes.
@@ -155,6 +144,36 @@ func (t *topic) noUnexpectedError() error {
 		"no errors but "+strings.Join(expectedErrors, ", ")+", and TRYAGAIN for several keys")
 }
 
+func (t *topic) noneUnblocked() error {
+	if t.audit == nil {
+		return errNoAudit
+	}
+	t.audit.mutex.Lock()
+	defer t.audit.mutex.Unlock()
+	return t.Check("", t.audit.unblocked == "", t.audit.unblocked,
+		"MOVED for a blocked client whose primary becomes a replica")
+}
+
+// showsOnlyOwnKeys lists the keys before it asks for the slots, so that a move may end in between.
+func (t *topic) showsOnlyOwnKeys(name string) error {
+	m, err := t.Node(name)
+	if err != nil {
+		return err
+	}
+	keys, err := t.Ask(m, "KEYS", "*")
+	if err != nil {
+		return err
+	}
+	v, err := t.View(m)
+	if err != nil {
+		return err
+	}
+	foreign := slices.IndexFunc(keys.Items,
+		func(key wire.Value) bool { return !holds(v.Own(), wire.SlotOf(key.Text)) })
+	return t.Check(name, foreign < 0, item(keys, max(0, foreign)).String()+" from KEYS",
+		"only keys of slots that the node owns or has open")
+}
+
 // auditKeys ends a round and starts the next. The clients pause meanwhile.
 func (t *topic) auditKeys() error {
 	if t.audit == nil {
@@ -170,6 +189,9 @@ func (t *topic) endRound() error {
 	t.audit.gate.Lock()
 	defer t.audit.gate.Unlock()
 	if err := t.noUnexpectedError(); err != nil {
+		return err
+	}
+	if err := t.awaitReceivers(); err != nil {
 		return err
 	}
 	var contents map[*key][]content
@@ -191,6 +213,40 @@ func (t *topic) endRound() error {
 	return invariant.Check(t.World)
 }
 
+// receiver is a waiter or a subscriber.
+type receiver interface {
+	has(*write) bool
+	place() string
+}
+
+// awaitReceivers writes to each blocked client and subscriber until it has got the last write. So none is left at a
+// node that has nothing for it any more, and nothing is on its way.
+func (t *topic) awaitReceivers() error {
+	last := map[receiver]*write{}
+	return t.Within(t.patience(), func() (first error) {
+		probe := func(r receiver, name, rule string, send func() *write) {
+			if last[r] != nil && r.has(last[r]) {
+				return
+			}
+			if last[r] = send(); first == nil {
+				first = t.Check("", false, fmt.Sprintf("one that waits for %s at node %s, while node %s is written to",
+					name, r.place(), last[r].node), rule)
+			}
+		}
+		for _, c := range t.audit.clients {
+			for _, k := range c.keys {
+				if w := c.waiters[k]; w != nil {
+					probe(w, k.name, ruleServed, func() *write { written, _ := c.write(k); return written })
+				}
+			}
+			for _, s := range c.subscribers {
+				probe(s, s.channel, ruleListens, func() *write { return s.publish(c.caller) })
+			}
+		}
+		return first
+	})
+}
+
 // readKeys reads every key as a cluster client does.
 func (t *topic) readKeys() (map[*key][]content, error) {
 	readers := make([]*workload.ClusterClient, t.Cluster.Shape.Databases())
@@ -206,18 +262,11 @@ func (t *topic) readKeys() (map[*key][]content, error) {
 	for _, c := range t.audit.clients {
 		reader := readers[c.database]
 		for _, k := range c.keys {
-			for _, name := range k.names() {
-				value, err := t.read(reader, k.readCommand(name))
-				if err != nil {
-					return nil, err
-				}
-				left, err := t.read(reader, []string{"PTTL", name})
-				if err != nil {
-					return nil, err
-				}
-				millis, _ := left.Int()
-				contents[k] = append(contents[k], k.parse(value, millis))
+			got, err := k.read(func(command []string) (wire.Value, error) { return t.read(reader, command) })
+			if err != nil {
+				return nil, err
 			}
+			contents[k] = got
 		}
 	}
 	return contents, nil
@@ -243,7 +292,7 @@ func (t *topic) judge(contents map[*key][]content) error {
 	lost := 0
 	for _, c := range a.clients {
 		for _, k := range c.keys {
-			missing, b := k.judge(contents[k], a.round.allowance(k.slot))
+			missing, b := c.judge(k, contents[k])
 			t.Writes.Acknowledged += int(k.acknowledged)
 			t.Writes.Lost += min(missing, 1)
 			if b != nil && c.database > 0 {
@@ -252,13 +301,19 @@ func (t *topic) judge(contents map[*key][]content) error {
 			lost, broken = lost+missing, cmp.Or(broken, b)
 			k.begin(contents[k])
 		}
-		if c.surprise != "" && a.round.isCalm(c.slot) {
-			surprise = &breach{ruleReply, c.surprise}
+		if a.round.isCalm(c.slot) {
+			surprise = cmp.Or(surprise, c.surprise)
+		}
+		if a.round.isSteady(c.slot) {
+			surprise = cmp.Or(surprise, c.stale)
+		}
+		for _, s := range c.subscribers {
+			surprise = cmp.Or(surprise, s.endRound(a.round.isQuiet(c.slot)))
 		}
 		c.begin()
 	}
 	t.Writes.Lost = min(t.Writes.Lost, t.Writes.Keys)
-	if b := cmp.Or(broken, surprise); b != nil {
+	if b := cmp.Or(broken, a.breach, surprise); b != nil {
 		return t.Check("", false, b.text, b.rule)
 	}
 	if lost > 0 {
@@ -266,4 +321,15 @@ func (t *topic) judge(contents map[*key][]content) error {
 	}
 	a.beginRound()
 	return t.Check("", true, "", "")
+}
+
+// judge checks a key and what its waiter has got. The caller holds the mutex.
+func (c *client) judge(k *key, got []content) (lost int, b *breach) {
+	allowed := c.round.allowance(k)
+	lost, b = k.judge(got, allowed)
+	if w := c.waiters[k]; w != nil {
+		missed, untaken := k.judgeTakings(w.endRound(), got[0].values, allowed)
+		lost, b = max(lost, missed), cmp.Or(b, untaken)
+	}
+	return lost, b
 }

@@ -5,8 +5,11 @@
 // reads all keys.
 //
 //	steps.go      the steps about clients and keys; recovery.go waits until a cluster is whole again
-//	client.go     one client, which writes the keys of one slot
-//	key.go        the kinds of keys and their writes; judge.go compares a key with them
+//	load.go       the parts that a load can have
+//	client.go     one client, which writes the keys of one slot; caller.go follows its redirections
+//	waiter.go     a blocked client that takes what it writes; subscriber.go gets what it publishes
+//	key*.go       the kinds of keys, their writes and their commands
+//	judge*.go     compare a key, and what was received, with the writes
 //	audit.go      what the clients, the watchers and the steps of other topics report
 //	round.go      what has happened in a round, and which writes may be lost because of it
 //	watch.go      follows the roles and slots of all nodes

@@ -84,11 +84,14 @@ func (a *audit) noteRole(name string, now wire.NodeLine) {
 	a.lines[name], a.names[now.ID] = now, name
 	primary := a.names[before.PrimaryID]
 	switch {
-	case !known, now.ID != before.ID:
+	case !known:
+	case now.ID != before.ID:
+		a.round.shardOf(name).regrouped = true
 	case now.PrimaryID != "":
 		delete(a.replaced, name)
 		next := a.names[now.PrimaryID]
 		if now.PrimaryID != before.PrimaryID && next != "" && a.round.shardOf(next) != a.round.shardOf(name) {
+			a.round.shardOf(next).regrouped, a.round.shardOf(name).regrouped = true, true
 			a.observe(record.Observation{State: record.ReplicaMoved, Node: name, Text: "it follows " + next})
 		}
 	case before.PrimaryID != "" && now.SlotCount() > 0:
@@ -129,8 +132,13 @@ func (a *audit) noteClaims(name string, before, now wire.NodeLine) {
 // noteSlots records which slots of the clients a node owns or has open. The caller holds the mutex.
 func (a *audit) noteSlots(name string, line wire.NodeLine) {
 	for _, c := range a.clients {
-		if line.Owns(c.slot) || slices.ContainsFunc(line.Open, func(o wire.OpenSlot) bool { return o.Slot == c.slot }) {
+		if holds(line, c.slot) {
 			a.round.holds(name, c.slot)
 		}
 	}
+}
+
+// holds reports whether a node owns a slot or has it open.
+func holds(line wire.NodeLine, slot int) bool {
+	return line.Owns(slot) || slices.ContainsFunc(line.Open, func(o wire.OpenSlot) bool { return o.Slot == slot })
 }

@@ -79,7 +79,7 @@ func (t *topic) moveRest(slot int, source *cluster.Member, ofTarget *cluster.Vie
 		return err
 	}
 	return t.drain(source, slot, keysPerMigrate, func(keys []string) error {
-		return t.request(source, t.migrateRequest(target, keys, "REPLACE")...)
+		return t.request(source, t.migrateRequest(source, target, keys, "REPLACE")...)
 	})
 }
 

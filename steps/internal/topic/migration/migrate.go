@@ -163,7 +163,7 @@ func (t *topic) migrate(from, to string, keys []string, want string) error {
 	if err != nil {
 		return err
 	}
-	value, err := t.Client("first").Do(members[0], t.migrateRequest(members[1], keys)...)
+	value, err := t.Client("first").Do(members[0], t.migrateRequest(members[0], members[1], keys)...)
 	if err != nil {
 		return err
 	}
@@ -173,7 +173,11 @@ func (t *topic) migrate(from, to string, keys []string, want string) error {
 	return t.CheckReply(members[0], value, want)
 }
 
-func (t *topic) migrateRequest(to *cluster.Member, keys []string, options ...string) []string {
+// migrateRequest returns a MIGRATE that is about to be sent, and tells the Auditor of it.
+func (t *topic) migrateRequest(from, to *cluster.Member, keys []string, options ...string) []string {
+	if t.Auditor != nil {
+		t.Auditor.BeforeMigrate(from.Name, to.Name, keys)
+	}
 	return slices.Concat([]string{"MIGRATE", to.Host(), to.Port(), "", strconv.Itoa(t.database), migrateMillis},
 		options, []string{"KEYS"}, keys)
 }
