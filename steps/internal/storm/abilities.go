@@ -133,6 +133,9 @@ func (s *search) examine(ctx context.Context) abilities {
 		can[name] = s.player.Lacks(name) == ""
 	}
 	s.examineAdapter(can)
+	for _, k := range kinds {
+		can[failsAlways(k)] = k.knownAs != "" && s.player.KnownFault(k.knownAs) != nil && len(s.Events) == 0
+	}
 	var names, features []string
 	isMix := s.player.Target().Kind == "mix"
 	room := cap(s.places)

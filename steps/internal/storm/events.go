@@ -16,7 +16,8 @@ type kind struct {
 	replicas   int      // the least number that each primary must have
 	needs      []string // abilities
 	by         actor
-	spares     work // that it gives its shards no reason for
+	knownAs    string // the scenario for a fault of some releases with which it fails every time
+	spares     work   // that it gives its shards no reason for
 	write      func(s *script, e event)
 }
 
@@ -114,8 +115,12 @@ func (k *kind) isPossible(h *history, can abilities) bool {
 		return false
 	}
 	return h.primaries >= k.primaries && h.replicas >= k.replicas && can.all(k.needs...) &&
-		k.whyOperatedOtherwise(can) == "" && (k.by == anybody || (k.by == controller) == (h.controllers > 0))
+		k.whyOperatedOtherwise(can) == "" && !can[failsAlways(k)] &&
+		(k.by == anybody || (k.by == controller) == (h.controllers > 0))
 }
+
+// failsAlways stands among the abilities for a kind that would end every history with a known fault, and hide others.
+func failsAlways(k *kind) string { return "known fault in " + k.name }
 
 // Kinds returns the name of each kind of event, and what happens in it.
 func Kinds() (all [][2]string) {

@@ -225,6 +225,9 @@ func (s *search) whyNever(k *kind) string {
 	if reason := k.whyOperatedOtherwise(s.can); reason != "" {
 		return reason
 	}
+	if s.can[failsAlways(k)] {
+		return "the release is known to fail it, as it does scenario " + k.knownAs + "; --events draws it anyway"
+	}
 	for _, need := range k.needs {
 		if reason := s.player.Lacks(need); reason != "" {
 			return reason

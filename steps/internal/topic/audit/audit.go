@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/faults"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
@@ -26,6 +27,7 @@ type audit struct {
 	stop        context.CancelFunc
 	running     sync.WaitGroup
 	cluster     *cluster.Cluster // only for the goroutine of the steps
+	proxy       *faults.Proxy    // knows the nodes that have other ports now; may be nil
 	nodes       []node
 	nodeTimeout time.Duration
 	load        load

@@ -107,8 +107,12 @@ func (c *caller) tryAnother(o outcome) outcome {
 // redirection returns the node whose address ends an error, or -1. The host may be missing.
 func (c *caller) redirection(reply wire.Value) int {
 	addr := reply.Text[strings.LastIndexByte(reply.Text, ' ')+1:]
+	moved := ""
+	if c.proxy != nil {
+		moved = c.proxy.NodeWithPort(addr[strings.LastIndexByte(addr, ':')+1:])
+	}
 	return slices.IndexFunc(c.nodes, func(n node) bool {
-		return n.addr == addr || strings.HasPrefix(addr, ":") && strings.HasSuffix(n.addr, addr)
+		return n.addr == addr || n.name == moved || strings.HasPrefix(addr, ":") && strings.HasSuffix(n.addr, addr)
 	})
 }
 

@@ -61,7 +61,7 @@ func (t *topic) start(keys int, slotList, with string) error {
 		return verdict.InvalidStep("an audit takes 1 to %d keys in each of at most %d slots from 0 to %d", mostKeys,
 			mostSlots, wire.Slots-1)
 	}
-	a := &audit{cluster: t.Cluster, nodeTimeout: t.NodeTimeout, trace: t.Trace.All,
+	a := &audit{cluster: t.Cluster, proxy: t.Cluster.Faults, nodeTimeout: t.NodeTimeout, trace: t.Trace.All,
 		load:  parseLoad(with),
 		round: newRound(nil), lines: map[string]wire.NodeLine{}, names: map[string]string{},
 		replaced: map[string]bool{}, receivers: map[string]bool{}, requested: map[string]time.Time{},
