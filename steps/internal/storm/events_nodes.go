@@ -131,11 +131,16 @@ func (s *script) replicaLags(e event) {
 }
 
 func (s *script) replicasFail(e event) {
-	const untilMigration = 8 // node timeouts: one to notice, and a replica waits five seconds
 	for _, replica := range s.replicasOf(e.shard) {
 		s.fail(replica, killed)
 	}
-	s.last(untilMigration)
+	if s.has[noMigration] || !s.can[canElect] {
+		s.last(2)
+		return
+	}
+	primary := s.primary[e.shard]
+	s.demand(`"CLUSTER REPLICAS <%s.id>" sent to node %s gives array of %d`, primary, primary, s.replicas+1)
+	s.because("a spare replica migrates to a primary that has lost all of its own")
 }
 
 func (s *script) replicaRejoins(e event) {

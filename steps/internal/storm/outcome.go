@@ -123,7 +123,7 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},
 	{regexp.MustCompile(`with host name "\w*" and nofailover \w+, and its nodes.conf`), "endpoints/saved/1/2", nil},
 	{regexp.MustCompile(`crashed: .*(isPausedActions|areClientsPaused)`), "bus/dirty/3", nil},
-	{regexp.MustCompile(`does not start: .*corrupted cluster config file`), "setup/nodesconf/7", nil},
+	{regexp.MustCompile(`corrupted cluster config file`), "setup/nodesconf/7", nil},
 	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},
 	{regexp.MustCompile(`same roles and slots on every node, got \w+ as a primary with slots .* as a primary with slots`),
 		"bus/claims/20", []string{canRestart}},

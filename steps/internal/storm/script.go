@@ -38,13 +38,12 @@ type script struct {
 	needs   []string
 	details []string // that events have turned on
 
-	rounds    int // that are written
-	round     roundScript
-	primary   []string // of each shard
-	owner     []int    // for each shard, the one that has its slots of the load now
-	doubtful  map[int]bool
-	isSlow    bool // a node has had slowClock
-	mayResync bool // a node has had smallBacklog
+	rounds   int // that are written
+	round    roundScript
+	primary  []string // of each shard
+	owner    []int    // for each shard, the one that has its slots of the load now
+	doubtful map[int]bool
+	has      map[option]bool // that some node has had
 }
 
 // roundScript has the steps of a round that come after its events have begun.
@@ -63,7 +62,7 @@ type roundScript struct {
 // write returns the script of a history.
 func write(h history, can abilities) *script {
 	can = h.limit(can)
-	s := &script{history: h, can: can, doubtful: map[int]bool{}}
+	s := &script{history: h, can: can, doubtful: map[int]bool{}, has: map[option]bool{}}
 	var slots []string
 	for shard, name := range s.shape().Names()[:h.primaries] {
 		s.primary, s.owner = append(s.primary, name), append(s.owner, shard)
@@ -148,7 +147,7 @@ func (s *script) demandNoNeedlessWork() {
 				spared &= e.kind.spares
 			}
 		}
-		if s.mayResync {
+		if s.has[smallBacklog] {
 			spared &^= fullSyncs
 		}
 		for _, w := range []work{elections, fullSyncs} {
@@ -257,7 +256,7 @@ func (s *script) cut(format string, args ...any) {
 func (s *script) set(o option, who string) {
 	s.need(canConfigure)
 	s.do("%s", o.step(who))
-	s.isSlow, s.mayResync = s.isSlow || o == slowClock, s.mayResync || o == smallBacklog
+	s.has[o] = true
 }
 
 // afterAllFaults adds steps when all events of the round have begun.
