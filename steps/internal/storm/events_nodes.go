@@ -134,7 +134,7 @@ func (s *script) replicasFail(e event) {
 	for _, replica := range s.replicasOf(e.shard) {
 		s.fail(replica, killed)
 	}
-	if s.has[noMigration] || !s.can[canElect] {
+	if s.has[noMigration] || !s.can[canElect] || s.can[lacksMeet] {
 		s.last(2)
 		return
 	}
