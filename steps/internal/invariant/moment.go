@@ -151,7 +151,11 @@ func savesSettings(_ context.Context, v *cluster.View) error {
 	}
 	for _, saved := range lines {
 		name := v.Cluster.NameOf(saved.ID)
-		if l, listed := v.Line(name); listed && !l.HasFlag("myself") && describe(l) != describe(saved) {
+		l, listed := v.Line(name)
+		if len(saved.Aux) == 0 { // before 7.2, a host name is saved with the next change
+			saved.Hostname = l.Hostname
+		}
+		if listed && !l.HasFlag("myself") && describe(l) != describe(saved) {
 			return verdict.Violated(v.Of.Name, "node %s knows %s with %s, and its nodes.conf has %s", v.Of.Name, name,
 				describe(l), describe(saved))
 		}

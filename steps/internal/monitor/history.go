@@ -9,6 +9,7 @@
 package monitor
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -110,9 +111,7 @@ func (h *History) Add(seen bus.Seen) {
 	case bus.ManualFailover:
 		add(mfstart, "", 0)
 	}
-	if s.forced = false; f.Message&bus.MessagePaused != 0 {
-		add(paused, "", 0)
-	}
+	s.forced = false
 	for _, g := range f.Gossip {
 		if g.Flags&(bus.FlagPFail|bus.FlagFail) != 0 {
 			add(suspicion, g.ID, 0)
@@ -123,19 +122,21 @@ func (h *History) Add(seen bus.Seen) {
 	}
 	if s.hasSlots {
 		add(claim, "", f.ConfigEpoch)
-		h.noteReign(seen)
+		// The first frames of a replica that has taken over may have the flag too: its manual failover has not ended.
+		if r := h.noteReign(seen); f.Message&bus.MessagePaused != 0 && seen.At.Sub(r.began) > h.nodeTimeout {
+			add(paused, "", 0)
+		}
 	}
 }
 
-func (h *History) noteReign(seen bus.Seen) {
+func (h *History) noteReign(seen bus.Seen) *reign {
 	if h.reigns[seen.From] == nil {
 		h.reigns[seen.From] = map[uint64]*reign{}
 	}
 	reigns, f := h.reigns[seen.From], seen.Frame
-	if reigns[f.ConfigEpoch] == nil {
-		reigns[f.ConfigEpoch] = &reign{began: seen.At}
-	}
-	reigns[f.ConfigEpoch].latestEpoch = max(reigns[f.ConfigEpoch].latestEpoch, f.CurrentEpoch)
+	r := cmp.Or(reigns[f.ConfigEpoch], &reign{began: seen.At})
+	reigns[f.ConfigEpoch], r.latestEpoch = r, max(r.latestEpoch, f.CurrentEpoch)
+	return r
 }
 
 // where returns the frames of a kind for which wanted holds, in their order.

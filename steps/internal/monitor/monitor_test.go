@@ -69,6 +69,8 @@ func TestEachRuleNoticesItsBreach(t *testing.T) {
 	right.declare()
 	right.ask("A1", 7, "B", "C")
 	right.claim("A1", "B", 7, 7)
+	right.send("C", "B", bus.Frame{Message: bus.MessagePaused}) // as if it had just taken over
+	right.pass(2000)
 	right.send("B1", "B", bus.Frame{Type: bus.ManualFailover})
 	right.send("B", "B1", bus.Frame{Message: bus.MessagePaused})
 	if b := right.Breach(); b != nil {
@@ -92,7 +94,11 @@ func TestEachRuleNoticesItsBreach(t *testing.T) {
 			s.suspect("C", "B", bus.FlagPrimary)
 			s.send("B", "A1", bus.Frame{Type: bus.Fail, About: "A"})
 		},
-		func(s *stage) { s.send("B", "B1", bus.Frame{Message: bus.MessagePaused}) },
+		func(s *stage) {
+			s.send("B", "B1", bus.Frame{})
+			s.pass(2000)
+			s.send("B", "B1", bus.Frame{Message: bus.MessagePaused})
+		},
 		func(s *stage) { s.claim("B", "C", 2, 6); s.claim("B", "C", 3, 6) },
 	} {
 		s := newStage()

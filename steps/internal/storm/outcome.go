@@ -121,7 +121,7 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`^CLUSTER FAILOVER succeeds in a healthy cluster`), "failure/again/1", nil},
 	{regexp.MustCompile(`^a replica that has missed the last epoch`), "bus/votes/15", nil},
 	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},
-	{regexp.MustCompile(`with host name "\w*" and nofailover \w+, and its nodes.conf`), "endpoints/saved/1/2", nil},
+	{regexp.MustCompile(`nofailover (true, .* false|false, .* true)$`), "endpoints/saved/1/2", nil},
 	{regexp.MustCompile(`crashed: .*(isPausedActions|areClientsPaused)`), "bus/dirty/3", nil},
 	{regexp.MustCompile(`corrupted cluster config file`), "setup/nodesconf/7", nil},
 	{regexp.MustCompile(`every node lists \w+ as a replica of \w+: .* got .*primary`), "failure/writes/17", nil},
