@@ -3455,14 +3455,14 @@ func (m *Machine) twinRefuseVote(sender *Peer, f *bus.Frame) string {
 		return "its primary is unknown"
 	case !primary.Failed() && !f.Message.Has(bus.ForceAck) && !m.defects.Has(defect.VoteAgainstLiving):
 		return "its primary is up"
+	case m.defects.Has(defect.VotesOnlyForMostData) &&
+		slices.ContainsFunc(primary.Replicas, func(p *Peer) bool { return p.Offset > f.Offset }):
+		return "another replica has more data"
 	case f.Message.Has(bus.ForceAck):
 	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime && !m.defects.Has(defect.VoteTwice) && !m.defects.Has(defect.VoteAgain):
 		return "voted about this primary not long ago"
 	case m.now.Mono-sender.votedAt < interval && m.defects.Has(defect.VoteTimeByReplica):
 		return "voted for it not long ago"
-	case m.defects.Has(defect.VotesOnlyForMostData) &&
-		slices.ContainsFunc(primary.Replicas, func(p *Peer) bool { return p.Offset > f.Offset }):
-		return "another replica has more data"
 	}
 	return ""
 }

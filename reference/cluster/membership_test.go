@@ -230,8 +230,8 @@ func TestReset(t *testing.T) {
 				m := s.machine(3)
 				s.check(len(m.Peers()) == 1 && m.Myself().IsPrimary() && m.Owner(0) == nil, "it is not empty: %s",
 					m.Nodes())
-				s.check((m.Myself().ID == id) != hard && (m.Myself().ShardID == shard) != hard,
-					"the id is %v, it was %v", m.Myself().ID, id)
+				s.check((m.Myself().ID == id) != hard, "the id is %v, it was %v", m.Myself().ID, id)
+				s.check(m.Myself().ShardID != shard, "it is still in the shard of its primary")
 				s.check((m.CurrentEpoch() == epoch) != hard, "the epoch is %d", m.CurrentEpoch())
 				s.check(m.Peer(m.Myself().ID) == m.Myself(), "it does not know itself by its id")
 				s.check(len(s.Nodes[3].Keys) == 0, "it kept its keys")

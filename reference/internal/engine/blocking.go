@@ -100,10 +100,15 @@ func (e *Engine) unblockAll() {
 		if e.Cluster != nil && s.wait.keys != nil && (e.redirectWait(s) || !s.wait.keys.cmd.Flags.Has(Write)) {
 			continue
 		}
-		s.lateReply().Error(errUnblocked)
-		e.Unblock(s)
-		e.disconnect(s)
+		e.dismiss(s)
 	}
+}
+
+// dismiss ends a wait with an error, and closes the session.
+func (e *Engine) dismiss(s *Session) {
+	s.lateReply().Error(errUnblocked)
+	e.Unblock(s)
+	e.disconnect(s)
 }
 
 // disconnect closes a session after its replies were sent.

@@ -437,7 +437,9 @@ func (e *Engine) BecomePrimary() {
 		e.endWatched("A failover occurred during slot import")
 	}
 	if e.Defects.Has(defect.PromotionUnblocks) {
-		e.unblockAll()
+		for _, s := range append([]*Session(nil), e.blocked...) {
+			e.dismiss(s)
+		}
 	}
 	e.role.expiring, e.role.noted = nil, nil // they are ordinary keys now
 	if e.Defects.Has(defect.PromotedNeverExpires) {
