@@ -34,7 +34,8 @@ func (c *cron) tick(n *Node) {
 		period *= 10
 	}
 	// A replica with the offset 0 counts as loading, and is left out of CLUSTER SLOTS.
-	unwritten := n.machine != nil && n.engine.Following() > 0 && n.source.Offset() == 0
+	unwritten := n.machine != nil && n.engine.Following() > 0 && n.source.Offset() == 0 &&
+		!n.engine.Defects.Has(defect.HandoverNeedsWrites)
 	if now-c.pingedAt >= period || unwritten {
 		c.pingedAt = now
 		n.engine.PingReplicas()
