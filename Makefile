@@ -73,7 +73,8 @@ publish-peers: bin ## update reports/published/bench-peers; needs an idle machin
 	cp $(OUT)/peers/bench.json $(OUT)/peers/summary.md reports/published/bench-peers/
 
 publish-zone: bin ## update reports/published/bench-zone and its table in docs/speed.md; needs the same as publish-peers
-	PATH="$$PWD/bin:$$PATH" clusterspec bench $(PEERS) --target reference --part change --zone-only --out $(OUT)/zone $(ARGS)
+	PATH="$$PWD/bin:$$PATH" clusterspec bench $(PEERS) --target reference --part change --zone-only \
+		--zone-for 7m --out $(OUT)/zone $(ARGS)
 	mkdir -p reports/published/bench-zone
 	cp $(OUT)/zone/bench.json $(OUT)/zone/summary.md reports/published/bench-zone/
 	$(GO) test ./docs -run Speed -update

@@ -34,6 +34,8 @@ type Options struct {
 	ZoneShards []int
 	// ZoneTrials is the number of clusters of each size and target; 0: no zone is lost.
 	ZoneTrials int
+	// ZoneFor leaves out the rounds of trials that would end after this time, except the first of each size; 0: none.
+	ZoneFor time.Duration
 	// ZoneOnly leaves out the timeline.
 	ZoneOnly bool
 }

@@ -85,7 +85,7 @@ func shardsHeld(cores int, memoryBytes uint64, nodeTimeout time.Duration) int {
 // MeasureZones lets clusters of each size lose a zone, and passes each size to done. In each round every target has one
 // trial, in random order. If ctx ends, it passes on the trials so far.
 func MeasureZones(ctx context.Context, o Options, starting func(name string), done func(result.Zone)) {
-	dice := rand.New(rand.NewPCG(o.Seed, 0))
+	dice, begun := rand.New(rand.NewPCG(o.Seed, 0)), time.Now()
 	for _, z := range o.planZones(result.NewEnvironment()) {
 		if ctx.Err() != nil {
 			return
@@ -93,16 +93,24 @@ func MeasureZones(ctx context.Context, o Options, starting func(name string), do
 		for _, spec := range o.Targets {
 			z.Parties = append(z.Parties, result.ZoneParty{Name: spec})
 		}
-		for round := 0; round < o.ZoneTrials && ctx.Err() == nil; round++ {
+		var longest time.Duration
+		for round := 0; ctx.Err() == nil && o.startsRound(round, time.Since(begun)+longest); round++ {
+			roundBegun := time.Now()
 			starting(fmt.Sprintf("%s: round %d of %d", z.Title(), round+1, o.ZoneTrials))
 			// Pings have a period, so the moment of the kill matters.
 			pause := time.Duration(dice.Int64N(int64(o.NodeTimeout / 2)))
 			for _, i := range dice.Perm(len(o.Targets)) {
 				addTrial(ctx, &z, &z.Parties[i], o.Targets[i], pause)
 			}
+			longest = max(longest, time.Since(roundBegun))
 		}
 		done(z)
 	}
+}
+
+// startsRound reports whether to start a round that is expected to end so long after the first one began.
+func (o Options) startsRound(round int, end time.Duration) bool {
+	return round < o.ZoneTrials && (round == 0 || o.ZoneFor <= 0 || end <= o.ZoneFor)
 }
 
 func addTrial(ctx context.Context, z *result.Zone, p *result.ZoneParty, spec string, pause time.Duration) {

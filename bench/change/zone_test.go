@@ -34,6 +34,17 @@ func TestSizesFollowTheMachine(t *testing.T) {
 	}
 }
 
+func TestRoundsKeepToTheTime(t *testing.T) {
+	o := Options{ZoneTrials: 3, ZoneFor: time.Minute}
+	if !o.startsRound(0, time.Hour) || !o.startsRound(2, time.Minute) || o.startsRound(1, time.Hour) ||
+		o.startsRound(3, 0) {
+		t.Error("with a limit, the wrong rounds start")
+	}
+	if o.ZoneFor = 0; !o.startsRound(2, time.Hour) {
+		t.Error("without a limit, a round is left out")
+	}
+}
+
 func TestValidateZone(t *testing.T) {
 	for name, spoil := range map[string]func(*Options){
 		"no third to lose":   func(o *Options) { o.ZoneShards = []int{2} },

@@ -99,6 +99,8 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 	flags.IntSliceVar(&c.ZoneShards, "zone-shards", c.ZoneShards,
 		"change: sizes of the clusters that lose a zone; 0 is as many shards as the cores and the memory hold")
 	flags.IntVar(&c.ZoneTrials, "zone-trials", c.ZoneTrials, "change: losses of a zone for each size and target")
+	flags.DurationVar(&c.ZoneFor, "zone-for", 0,
+		"change: repeat no loss of a zone that would end after this time (default: no limit)")
 	flags.BoolVar(&c.ZoneOnly, "zone-only", false, "change: measure only the loss of a zone")
 	w := &o.Growth
 	flags.IntSliceVar(&w.Nodes, "grow-nodes", w.Nodes, "growth: sizes of clusters")
