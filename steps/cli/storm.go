@@ -159,8 +159,8 @@ func (f *stormFlags) storm(cmd *cobra.Command) error {
 		return err
 	}
 	if on.targets[0].Kind() == "addr" {
-		return &steps.UsageError{Reason: "a storm kills and restarts nodes, so it has to start them itself; the running " +
-			"cluster was not touched. Name the server's program or image, such as --target redis-server"}
+		return &steps.UsageError{Reason: "a storm kills and restarts nodes, so it has to start them itself; " +
+			"the running cluster was not touched. Name the server's program or image, such as --target redis-server"}
 	}
 	output := &stormOutput{flags: f, console: cmd.OutOrStdout(), shown: time.Now()}
 	if err := output.prepare(); err != nil {

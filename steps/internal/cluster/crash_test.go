@@ -31,7 +31,8 @@ func TestCrashesAreFoundInLogs(t *testing.T) {
 		"ready\nno panic: all is well\n":      nil,
 		"panic: first\n\ngoroutine 1\nmain.f": {"panic: first", []string{"goroutine 1", "main.f"}},
 		"ready\nfatal error: last":            {Cause: "fatal error: last"},
-		failedAssertion:                       {"a.c:1 'x > 0' is not true", []string{"server(check+0x2)", "server(main+0x3)"}},
+		failedAssertion: {"a.c:1 'x > 0' is not true",
+			[]string{"server(check+0x2)", "server(main+0x3)"}},
 		"REDIS BUG REPORT\n1:M # Redis 7 crashed by signal: 11\nEIP:\nf\n\nBacktrace:\ng\n": {"crashed by signal: 11",
 			[]string{"g"}},
 	} {

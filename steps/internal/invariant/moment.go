@@ -71,7 +71,8 @@ func describesNodesAlike(ctx context.Context, v *cluster.View) error {
 			return differs(l, "port %d in CLUSTER SLOTS, and %d in CLUSTER NODES", slot.Port, l.Port)
 		case isInShards && shard.Port != l.Port && shard.TLSPort != l.Port:
 			return differs(l, "port %d in CLUSTER SHARDS, and %d in CLUSTER NODES", shard.Port, l.Port)
-		case isInSlots && slot.Metadata != nil && slot.Metadata["hostname"] != l.Hostname && slot.Endpoint != l.Hostname:
+		case isInSlots && slot.Metadata != nil && slot.Metadata["hostname"] != l.Hostname &&
+			slot.Endpoint != l.Hostname:
 			return differs(l, "host name %q in CLUSTER SLOTS, and %q in CLUSTER NODES", slot.Metadata["hostname"],
 				l.Hostname)
 		case isInShards && shard.Hostname != l.Hostname:

@@ -90,8 +90,9 @@ func (h *History) lostElection(lost, next frame, delay time.Duration) *Breach {
 		return nil
 	}
 	voters := senders(h.arrived(vote, lost.from, next.at), func(v frame) bool { return v.epoch == lost.epoch })
-	return &Breach{Rule: ruleWin, Node: lost.from, Text: fmt.Sprintf("node %s got the votes of %v in epoch %d, which no "+
-		"other candidate used, and had to ask again", lost.from, voters, lost.epoch)}
+	return &Breach{Rule: ruleWin, Node: lost.from, Text: fmt.Sprintf(
+		"node %s got the votes of %v in epoch %d, which no other candidate used, and had to ask again",
+		lost.from, voters, lost.epoch)}
 }
 
 // isDisturbed reports whether the protocol gives a voter a reason to refuse a request.
@@ -104,6 +105,7 @@ func (h *History) isDisturbed(e frame) bool {
 	// It knows a newer claim than the candidate's.
 	updates := h.where(update, func(u frame) bool { return u.to == e.from && u.at.Sub(e.at).Abs() < h.nodeTimeout })
 	// It has not heard of the failure yet.
-	declared := h.where(fail, func(f frame) bool { return f.about == e.about && e.at.Sub(f.at).Abs() < h.nodeTimeout/4 })
+	declared := h.where(fail,
+		func(f frame) bool { return f.about == e.about && e.at.Sub(f.at).Abs() < h.nodeTimeout/4 })
 	return len(rivals)+len(updates)+len(declared) > 0
 }

@@ -12,8 +12,8 @@ var adminKinds = []*kind{
 	{name: "slot-seized", does: "a primary takes a slot with keys from another, whose clients may be paused",
 		class: move, weight: 2, twoShards: true, by: operator, needs: []string{canElect}, spares: everything,
 		write: (*script).slotSeized},
-	{name: "new-addresses", does: "a shard or every node gets other ports, and later its first ones again", class: whole,
-		weight: 2, by: operator, needs: []string{canProxy, canElect, canSetTwo}, write: (*script).newAddresses},
+	{name: "new-addresses", does: "a shard or every node gets other ports, and later its first ones again",
+		class: whole, weight: 2, by: operator, needs: []string{canProxy, canElect, canSetTwo}, write: (*script).newAddresses},
 	{name: "upgrade", does: "the nodes of a shard restart one by one with the second program of a mix", class: whole,
 		weight: 6, replicas: 1, by: operator, needs: []string{canRestart, canUpgrade, saveOption.String()},
 		write: (*script).upgrade},
@@ -29,7 +29,8 @@ func (s *script) idleCommands(e event) {
 	}
 	refused := func(node, command string, args ...any) {
 		if s.maybe(e, "refused "+command) {
-			s.do(`"CLUSTER %s" sent to node %s gives an error that begins with "ERR"`, fmt.Sprintf(command, args...), node)
+			s.do(`"CLUSTER %s" sent to node %s gives an error that begins with "ERR"`,
+				fmt.Sprintf(command, args...), node)
 		}
 	}
 	s.do("node %s meets node %s", primary, other)

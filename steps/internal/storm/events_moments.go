@@ -135,7 +135,8 @@ func (s *script) interruptedFailover(e event) {
 	replica := s.replica(e)
 	doomed, moment := replica, pick(e, "moment", "it sends an auth-req", atClaim, atSave(e))
 	if e.number("primary", 2) == 0 {
-		doomed, moment = s.primary[e.shard], pick(e, "moment", "it is sent an mfstart", "it sends an auth-ack", atSave(e))
+		doomed = s.primary[e.shard]
+		moment = pick(e, "moment", "it is sent an mfstart", "it sends an auth-ack", atSave(e))
 	}
 	s.need(canProxy, canReadConf)
 	s.doom(moment, doomed)

@@ -38,8 +38,8 @@ func (o *outcome) fails(cause string) bool { return o.verdict == reports.Fail &&
 
 // wrongData matches what an audit expects of the keys. The audit goes by the failovers that it has seen, whatever has
 // caused them.
-var wrongData = regexp.MustCompile(
-	`^(every acknowledged write|no value|no write|acknowledged writes in|on every replica|ASKING that|the expiry|both writes)`)
+var wrongData = regexp.MustCompile(`^(every acknowledged write|no value|no write|acknowledged writes in|` +
+	`on every replica|ASKING that|the expiry|both writes)`)
 
 // excusedByController matches the warning with which an operation fails by design (docs/control.md).
 var excusedByController = regexp.MustCompile(`may have come back`)
@@ -109,15 +109,16 @@ func generalized(message string) string {
 	return text.OneLine(particulars.ReplaceAllString(message, "…"), longest)
 }
 
-// knownFaults has the rules and reasons by which a storm shows faults of released servers, each with the scenario for which
-// features/profiles.yaml lists the fault, and what else the history must have needed.
+// knownFaults has the rules and reasons by which a storm shows faults of released servers, each with the scenario
+// for which features/profiles.yaml lists the fault, and what else the history must have needed.
 var knownFaults = []struct {
 	reason   *regexp.Regexp
 	scenario string
 	needs    []string
 }{
 	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
-	{regexp.MustCompile(`^a primary without slots has no say|^a node is declared failed only`), "failure/detection/7", nil},
+	{regexp.MustCompile(`^a primary without slots has no say|^a node is declared failed only`),
+		"failure/detection/7", nil},
 	{regexp.MustCompile(`^CLUSTER FAILOVER succeeds in a healthy cluster`), "failure/again/1", nil},
 	{regexp.MustCompile(`^a replica that has missed the last epoch`), "bus/votes/15", nil},
 	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},

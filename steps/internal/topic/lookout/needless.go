@@ -95,8 +95,6 @@ func (t *topic) wasReplacedInTime(name string) error {
 		return verdict.InvalidStep("node %s was not killed, stopped or paused", name)
 	}
 	outage := monitor.Outage{Primary: name, Began: t.lookout.ended[name], Replicas: t.Cluster.Shape.Replicas}
-	if err := t.lookout.judgeFrames(func(h *monitor.History) *monitor.Breach { return h.Failover(outage) }); err != nil {
-		return err
-	}
-	return t.Check("", true, "", "")
+	t.Checks++
+	return t.lookout.judgeFrames(func(h *monitor.History) *monitor.Breach { return h.Failover(outage) })
 }

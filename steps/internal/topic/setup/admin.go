@@ -41,7 +41,8 @@ func (t *topic) replicatesAtOnce(name, primary string) error {
 	}
 	return t.PollQuickly(world.JoinTimeouts*t.NodeTimeout, func() error {
 		reply, _ := members[0].Ask(t.Ctx, "CLUSTER", "REPLICATE", members[1].ID)
-		return t.Check(name, !reply.IsError(), reply.String(), "a node that accepts CLUSTER REPLICATE after CLUSTER MEET")
+		return t.Check(name, !reply.IsError(), reply.String(),
+			"a node that accepts CLUSTER REPLICATE after CLUSTER MEET")
 	})
 }
 
