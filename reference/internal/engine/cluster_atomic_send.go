@@ -17,6 +17,7 @@ type slotCopy struct {
 	snapshot *keyspace.Snapshot
 	writer   commandWriter
 	since    clock.Millis // start (mono)
+	paced    int          // keys whose delay is over
 }
 
 const (
@@ -65,7 +66,10 @@ func (e core) sendCopy(m *slotMove) {
 	}
 	delay := e.Config.Int("rdb-key-save-delay")
 	m.Heard = e.Now.Wall // the target reads, so it is alive
-	complete := c.snapshot.Continue(func() bool { return c.writer.Len() >= dumpChunkBytes || delay > 0 })
+	c.paced++
+	// Keys that clients change are copied early. They are sent now, and their delays pass afterwards.
+	complete := (delay <= 0 || c.paced > c.writer.keys) &&
+		c.snapshot.Continue(func() bool { return c.writer.Len() >= dumpChunkBytes || delay > 0 })
 	channel := m.copyChannel()
 	channel.Reply.Buf = append(channel.Reply.Buf, c.writer.Take()...)
 	e.sends(channel)
@@ -95,7 +99,7 @@ func (e core) copyDeadline(m *slotMove) clock.Millis {
 	case m.copying == nil || e.host.Unwritten(m.copyChannel()) >= copyAhead:
 		return Never
 	case e.Config.Int("rdb-key-save-delay") > 0:
-		return m.copying.since + clock.Millis(int64(m.copying.writer.keys+1)*e.Config.Int("rdb-key-save-delay")/1000)
+		return m.copying.since + clock.Millis(int64(m.copying.paced+1)*e.Config.Int("rdb-key-save-delay")/1000)
 	}
 	return e.Now.Mono
 }
