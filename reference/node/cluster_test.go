@@ -47,7 +47,7 @@ func formed(n *network, primaries int) {
 			}
 			f.Nodes = append(f.Nodes, node)
 		}
-		n.add(fmt.Sprintf("node%d", i), uint16(7000+i), f.Append(nil), testOptions())
+		n.add(fmt.Sprintf("node%d", i), 7000+i, f.Append(nil), testOptions())
 	}
 	n.run(10_000, "the cluster to be up", n.settled)
 }
@@ -55,7 +55,7 @@ func formed(n *network, primaries int) {
 // settled reports whether all live nodes see the cluster as ok, and all replicas are connected.
 func (n *network) settled() bool {
 	return !slices.ContainsFunc(n.hosts, func(r *simHost) bool {
-		return r.alive && (!r.node.machine.Up() || r.node.upstream.active && !r.node.upstream.streaming())
+		return r.Up && (!r.node.machine.Up() || r.node.upstream.active && !r.node.upstream.streaming())
 	})
 }
 
@@ -63,14 +63,14 @@ func (n *network) settled() bool {
 func (n *network) primaryOf(s slot.Slot) *simHost {
 	var owner *simHost
 	for _, r := range n.hosts {
-		if !r.alive {
+		if !r.Up {
 			continue
 		}
 		p := r.node.machine.Owner(s)
 		if p == nil || !r.node.machine.Up() {
 			return nil
 		}
-		to, _ := n.listener("127.0.0.1:" + strconv.Itoa(int(p.Port)))
+		to := n.at("127.0.0.1:" + strconv.Itoa(int(p.Port)))
 		if to == nil || owner != nil && owner != to {
 			return nil
 		}
@@ -89,7 +89,7 @@ func (n *network) all(limit clock.Millis, what string, body func(p *proc)) {
 func TestFormWriteKillRead(t *testing.T) {
 	n := newNetwork(t, 1)
 	for i := range 6 {
-		n.add(fmt.Sprintf("node%d", i), uint16(7000+i), nil, testOptions())
+		n.add(fmt.Sprintf("node%d", i), 7000+i, nil, testOptions())
 	}
 	n.all(20_000, "the cluster to be formed", func(p *proc) {
 		first := p.connect("127.0.0.1:7000")

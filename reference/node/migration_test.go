@@ -42,7 +42,7 @@ func (p *proc) tryMoveSlot(s slot.Slot, from, to int) bool {
 			!p.isOK(atSource, "CLUSTER", "SETSLOT", number, "MIGRATING", targetID) {
 			return false
 		}
-		if !p.moveKeys(atSource, number, target.port) {
+		if !p.moveKeys(atSource, number, target.Port) {
 			return false
 		}
 	}
@@ -52,7 +52,7 @@ func (p *proc) tryMoveSlot(s slot.Slot, from, to int) bool {
 
 // moveKeys moves the keys of a slot, a few at a time. It replaces copies that an earlier attempt has left at the
 // target: as long as the source has a key, its value is the right one.
-func (p *proc) moveKeys(atSource *wire, number string, port uint16) bool {
+func (p *proc) moveKeys(atSource *wire, number string, port int) bool {
 	for {
 		reply, ok := p.do(atSource, "CLUSTER", "GETKEYSINSLOT", number, "3")
 		if !ok || !strings.HasPrefix(reply, "*") {
@@ -62,7 +62,7 @@ func (p *proc) moveKeys(atSource *wire, number string, port uint16) bool {
 		if len(keys) == 0 {
 			return true
 		}
-		request := []string{"MIGRATE", "127.0.0.1", strconv.Itoa(int(port)), "", "0", "500"}
+		request := []string{"MIGRATE", "127.0.0.1", strconv.Itoa(port), "", "0", "500"}
 		reply, ok = p.do(atSource, append(append(request, "KEYS"), keys...)...)
 		if ok && strings.Contains(reply, "BUSYKEY") {
 			reply, ok = p.do(atSource, append(append(request, "REPLACE", "KEYS"), keys...)...)
@@ -81,7 +81,7 @@ func (p *proc) isOK(w *wire, args ...string) bool {
 // shardPrimary returns the live primary of a shard of formed; nil if there is none.
 func (n *network) shardPrimary(shard int) *simHost {
 	for _, i := range []int{shard, shard + len(n.hosts)/2} {
-		if r := n.hosts[i]; r.alive && r.node.machine.Myself().IsPrimary() {
+		if r := n.hosts[i]; r.Up && r.node.machine.Myself().IsPrimary() {
 			return r
 		}
 	}
@@ -102,7 +102,7 @@ type writer struct {
 func (w *writer) write(p *proc, stop *bool) {
 	w.client = p.client()
 	for number := 1; !*stop; number++ {
-		key := w.keys[p.net.rand.IntN(len(w.keys))]
+		key := w.keys[p.net.Chance.IntN(len(w.keys))]
 		w.check(p, key)
 		w.asked[key] = number
 		reply, ok := w.client.do(30_000, key, "SET", key, strconv.Itoa(number))
@@ -161,7 +161,7 @@ func moveUnderLoad(
 	var procs []*proc
 	for i := range 3 {
 		w := &writer{asked: map[string]int{}, acked: map[string]int{}}
-		w.mayMiss = func() bool { return mayMiss && !n.hosts[from].alive && !isMoved }
+		w.mayMiss = func() bool { return mayMiss && !n.hosts[from].Up && !isMoved }
 		for k := range 10 {
 			w.keys = append(w.keys, fmt.Sprintf("%s%d:%d", tag, i, k))
 		}
@@ -172,7 +172,7 @@ func moveUnderLoad(
 
 	victim := []int{from, from, to, -1}[seed%4]
 	if victim >= 0 {
-		n.hosts[victim].bytesLeft = n.rand.IntN(20_000)
+		n.hosts[victim].bytesLeft = n.Chance.IntN(20_000)
 	}
 	n.all(60_000, "the slot to be moved", func(p *proc) { move(p, moved, from, to) })
 	stop = true
@@ -191,7 +191,7 @@ func moveUnderLoad(
 		}
 	})
 	for _, r := range n.hosts {
-		if r.alive && r != n.primaryOf(moved) && r.node.machine.Myself().IsPrimary() &&
+		if r.Up && r != n.primaryOf(moved) && r.node.machine.Myself().IsPrimary() &&
 			r.node.engine.DB.LenSlot(moved) > 0 {
 			n.fatalf("%s still has %d keys of the slot", r.name, r.node.engine.DB.LenSlot(moved))
 		}
@@ -207,7 +207,7 @@ func TestSameSeedSameRun(t *testing.T) {
 		for _, r := range n.hosts {
 			runs[i] += r.name + ": " + strings.Join(r.log, "\n") + "\n"
 		}
-		runs[i] += fmt.Sprintf("%d events", n.made)
+		runs[i] += n.Now.String()
 	}
 	if runs[0] != runs[1] {
 		t.Errorf("first:\n%s\nsecond:\n%s", runs[0], runs[1])

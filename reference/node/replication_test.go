@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/cluster"
+	"github.com/clusterspec/clusterspec/reference/internal/virtual"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -22,13 +23,10 @@ func pair(t *testing.T, seed uint64) (n *network, primary, replica *simHost) {
 
 // cut breaks the replica's link to its primary, and prevents reconnects until heal is called.
 func (n *network) cut(replica *simHost) (heal func()) {
-	n.partitioned = func(a, b *simHost) bool { return a == replica }
-	c := replica.node.upstream.conn
-	end := c.Shell.(*end)
-	end.close()
-	replica.node.Closed(n.now, c, "cut")
-	replica.turn()
-	return func() { n.partitioned = nil }
+	link := replica.node.upstream.conn.Shell.(*virtual.End)
+	link.BreakOff()
+	n.Cut(replica.Host, link.Other.Host)
+	return n.Heal
 }
 
 // same reports whether a replica has its primary's keys, offset and replication id.
@@ -144,7 +142,7 @@ func TestTransactionIsAppliedWhole(t *testing.T) {
 	node := replica.node
 	for cut := range len(transaction) {
 		before := node.source.Offset()
-		node.Receive(n.now, node.upstream.conn, []byte(transaction[:cut]))
+		node.Receive(n.now(), node.upstream.conn, []byte(transaction[:cut]))
 		if node.engine.DB.Len() != 1 || node.source.Offset() != before {
 			t.Fatalf("after %d bytes: %d keys, offset moved by %d", cut, node.engine.DB.Len(),
 				node.source.Offset()-before)
@@ -153,7 +151,7 @@ func TestTransactionIsAppliedWhole(t *testing.T) {
 	}
 	before := node.source.Offset()
 	for i := range len(transaction) {
-		node.Receive(n.now, node.upstream.conn, []byte(transaction[i:i+1]))
+		node.Receive(n.now(), node.upstream.conn, []byte(transaction[i:i+1]))
 	}
 	if node.engine.DB.Len() != 3 || node.source.Offset() != before+int64(len(transaction)) {
 		t.Fatalf("all of it: %d keys, offset moved by %d of %d", node.engine.DB.Len(), node.source.Offset()-before,
@@ -166,18 +164,18 @@ func TestWaitCountsReplicas(t *testing.T) {
 	n.all(20_000, "WAIT", func(p *proc) {
 		w := p.connect(primary.addr())
 		p.must(w, "SET", "a", "1")
-		before := n.now.Mono
-		if reply, _ := p.do(w, "WAIT", "1", "0"); reply != ":1\r\n" || n.now.Mono > before+50 {
-			n.fatalf("WAIT 1 0: %q after %d ms: was the replica asked?", reply, n.now.Mono-before)
+		before := n.now().Mono
+		if reply, _ := p.do(w, "WAIT", "1", "0"); reply != ":1\r\n" || n.now().Mono > before+50 {
+			n.fatalf("WAIT 1 0: %q after %d ms: was the replica asked?", reply, n.now().Mono-before)
 		}
 		if replica.node.engine.DB.Len() != 1 {
 			n.fatalf("WAIT was answered before the replica had the key")
 		}
 		heal := n.cut(replica)
 		p.must(w, "SET", "b", "1")
-		before = n.now.Mono
-		if reply, _ := p.do(w, "WAIT", "1", "300"); reply != ":0\r\n" || n.now.Mono < before+300 {
-			n.fatalf("WAIT without a replica: %q after %d ms", reply, n.now.Mono-before)
+		before = n.now().Mono
+		if reply, _ := p.do(w, "WAIT", "1", "300"); reply != ":0\r\n" || n.now().Mono < before+300 {
+			n.fatalf("WAIT without a replica: %q after %d ms", reply, n.now().Mono-before)
 		}
 		heal()
 		if reply, _ := p.do(w, "WAIT", "1", "2500"); reply != ":1\r\n" {
@@ -396,7 +394,7 @@ func TestReplicaStopsAtFailedCommand(t *testing.T) {
 		n.all(5000, "the first keys", func(p *proc) { p.fill(primary, 0, 5, 1) })
 		n.run(5000, "the replica to have them", func() bool { return same(primary, replica) })
 		node, before := replica.node, replica.node.source.Offset()
-		node.Receive(n.now, node.upstream.conn, []byte(c.stream+"*3\r\n$3\r\nSET\r\n$5\r\nafter\r\n$1\r\nv\r\n"))
+		node.Receive(n.now(), node.upstream.conn, []byte(c.stream+"*3\r\n$3\r\nSET\r\n$5\r\nafter\r\n$1\r\nv\r\n"))
 		replica.turn()
 		if link := node.upstream.describe(); link.State == "connected" || !strings.Contains(link.Error, c.reason) {
 			t.Errorf("%s: the link is %s, because %q", c.name, link.State, link.Error)

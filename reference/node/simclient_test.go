@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/internal/virtual"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -29,7 +30,7 @@ func (n *network) spawn(body func(p *proc)) *proc {
 	})
 	p.next = next
 	n.procs = append(n.procs, p)
-	n.after(0, func() {})
+	n.After(0, func() {})
 	return p
 }
 
@@ -50,31 +51,26 @@ func (n *network) resumeProcs() {
 // sleep waits for a duration.
 func (p *proc) sleep(d clock.Millis) {
 	over := false
-	p.net.after(d, func() { over = true })
+	p.net.After(duration(d), func() { over = true })
 	p.wait(func() bool { return over })
 }
 
 // wire is a client's connection to a node.
 type wire struct {
-	end    *end
+	end    *virtual.End
 	in     []byte
 	broken bool
 }
 
 // connect connects to an address; nil if nothing listens there.
 func (p *proc) connect(addr string) *wire {
-	n := p.net
-	w := &wire{}
-	local := &end{net: n}
-	local.read = func(b []byte) { w.in = append(w.in, b...) }
-	local.done = func() { w.broken = true }
-	w.end = local
-	p.sleep(n.latency())
-	to, kind := n.listener(addr)
-	if to == nil || kind != Client {
+	to := p.net.at(addr)
+	if to == nil {
 		return nil
 	}
-	to.accept(Client, local)
+	w := &wire{end: p.net.Connect(to.Port)}
+	w.end.Received = func(b []byte) { w.in = append(w.in, b...) }
+	w.end.Lost = func() { w.broken = true }
 	return w
 }
 
@@ -84,16 +80,16 @@ func (p *proc) do(w *wire, args ...string) (reply string, ok bool) {
 	if w.broken {
 		return "", false
 	}
-	w.end.send(resp.AppendCommandStrings(nil, args...))
+	w.end.Send(resp.AppendCommandStrings(nil, args...))
 	late := false
-	p.net.after(patienceMillis, func() { late = true })
+	p.net.After(duration(patienceMillis), func() { late = true })
 	size := 0
 	p.wait(func() bool {
 		size = replySize(w.in)
 		return size > 0 || w.broken || late
 	})
 	if size == 0 {
-		w.end.close()
+		w.end.Close()
 		w.broken = true
 		return "", false
 	}
@@ -177,10 +173,10 @@ func (c *client) wire(addr string) *wire {
 func (c *client) do(limit clock.Millis, key string, args ...string) (reply string, ok bool) {
 	n := c.p.net
 	s := slot.OfString(key)
-	for end := n.now.Mono + limit; n.now.Mono < end; {
+	for end := n.now().Mono + limit; n.now().Mono < end; {
 		addr := c.owner[s]
 		if addr == "" {
-			addr = c.addrs[n.rand.IntN(len(c.addrs))]
+			addr = c.addrs[n.Chance.IntN(len(c.addrs))]
 		}
 		reply, ok := c.ask(addr, false, args)
 		for ok && strings.HasPrefix(reply, "-ASK ") {

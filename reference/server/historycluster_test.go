@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
+	"github.com/clusterspec/clusterspec/reference/internal/virtual"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -112,7 +113,7 @@ func playCluster(log io.Writer, events []event) (err error) {
 	}()
 	j.form(log)
 	for i, e := range events {
-		doing, j.rand = fmt.Sprintf("event %d, %v", i+1, e), rand.New(rand.NewPCG(e.chance, 3))
+		doing, j.Chance = fmt.Sprintf("event %d, %v", i+1, e), rand.New(rand.NewPCG(e.chance, 3))
 		j.happen(e)
 	}
 	doing = "at the end"
@@ -121,7 +122,7 @@ func playCluster(log io.Writer, events []event) (err error) {
 }
 
 func (j *clusterJudge) form(log io.Writer) {
-	j.rand = rand.New(rand.NewPCG(1, 3))
+	j.Network = virtual.New(rand.New(rand.NewPCG(1, 3)))
 	a, b, replica := j.add(log), j.add(log), j.add(log)
 	a.insist("CLUSTER", "ADDSLOTSRANGE", "0", "8191")
 	b.insist("CLUSTER", "ADDSLOTSRANGE", "8192", "16383")
@@ -332,7 +333,7 @@ func (j *clusterJudge) check() {
 				continue
 			}
 			if n := m.count(tag); n > 0 {
-				breakOff("node %d has %d keys of the slot %s, which it does not own", m.port, n, tag)
+				breakOff("node %d has %d keys of the slot %s, which it does not own", m.Port, n, tag)
 			}
 		}
 	}
@@ -350,7 +351,7 @@ func (j *clusterJudge) shift(way, tag string) {
 		source.say("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", at, at, "NODE", target.id())
 	case byFullSync:
 		replica := j.members[slices.IndexFunc(j.members, (*member).isReplica)]
-		replica.insist("CLUSTER", "REPLICATE", []*member{source, target}[j.rand.IntN(2)].id())
+		replica.insist("CLUSTER", "REPLICATE", []*member{source, target}[j.Chance.IntN(2)].id())
 	case byLoss:
 		j.data[tag], j.filled[tag] = dataset{}, false
 		fallthrough
@@ -359,7 +360,7 @@ func (j *clusterJudge) shift(way, tag string) {
 		for way == byMigrate && source.count(tag) > 0 {
 			source.insist("CLUSTER", "SETSLOT", at, "MIGRATING", target.id())
 			keys := strings.Fields(source.insist("CLUSTER", "GETKEYSINSLOT", at, "200"))
-			source.insist(append([]string{"MIGRATE", "127.0.0.1", strconv.Itoa(int(target.port)), "", "0", "1000",
+			source.insist(append([]string{"MIGRATE", "127.0.0.1", strconv.Itoa(target.Port), "", "0", "1000",
 				"REPLACE", "KEYS"}, keys...)...)
 		}
 		target.insist("CLUSTER", "SETSLOT", at, "NODE", target.id())

@@ -5,42 +5,29 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"maps"
-	"math/rand/v2"
 	"net/netip"
-	"slices"
 	"strconv"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/virtual"
 	"github.com/clusterspec/clusterspec/reference/node"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
-// memoryCluster is nodes with simulated disks, on a simulated network. A node that ends is started again at once.
+// memoryCluster is nodes with simulated disks, on a virtual network. A node that ends is started again at once.
 type memoryCluster struct {
+	*virtual.Network
 	members []*member
-	sent    []func() // what is on its way, in order
-	rand    *rand.Rand
 }
 
-// member is a node of a memoryCluster. It implements streams.
+// member is a node of a memoryCluster. It implements streams and virtual.Process.
 type member struct {
 	*memoryNode
+	*virtual.Host
 	cluster *memoryCluster
-	port    uint16
 	options []string
-	ends    map[int]*memoryEnd // by the order in which they were opened
-	opened  int
 	lives   int
-}
-
-// memoryEnd is one end of a connection between two members.
-type memoryEnd struct {
-	owner  *member
-	number int
-	conn   *node.Conn
-	other  *memoryEnd
 }
 
 // broken is the panic that ends the history of a cluster.
@@ -50,102 +37,75 @@ func breakOff(format string, args ...any) { panic(broken{fmt.Errorf(format, args
 
 // add starts another member.
 func (c *memoryCluster) add(log io.Writer) *member {
-	m := &member{memoryNode: newMemoryNode(log), cluster: c, port: uint16(7001 + len(c.members)),
-		ends: map[int]*memoryEnd{}}
-	m.streams, m.seed = m, uint64(m.port)<<32
+	m := &member{memoryNode: newMemoryNode(log), cluster: c}
+	m.Host = c.Add(7001+len(c.members), m)
+	m.streams, m.seed = m, uint64(m.Port)<<32
 	c.members = append(c.members, m)
 	m.restart()
 	return m
 }
 
-func loopback(port uint16) netip.AddrPort {
-	return netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), port)
-}
-
 // restart closes the connections of the last process, and starts the next one.
 func (m *member) restart() {
-	for _, number := range slices.Sorted(maps.Keys(m.ends)) {
-		m.ends[number].close()
-	}
+	m.cluster.TakeDown(m.Host)
+	m.Up = true
 	m.lives++
-	options := []string{"--cluster-enabled", "yes", "--port", strconv.Itoa(int(m.port)), "--appendonly", "yes",
+	options := []string{"--cluster-enabled", "yes", "--port", strconv.Itoa(m.Port), "--appendonly", "yes",
 		"--appendfsync", "always", "--save", "", "--cluster-ping-interval", "200", "--shutdown-timeout", "0",
 		"--cluster-allow-replica-migration", "no"}
 	if err := m.start(append(options, m.options...)); err != nil {
-		breakOff("node %d does not start: %w", m.port, err)
-	}
-}
-
-func (m *member) open(c *node.Conn) *memoryEnd {
-	m.opened++
-	e := &memoryEnd{owner: m, number: m.opened, conn: c}
-	c.Shell, m.ends[e.number] = e, e
-	return e
-}
-
-// later passes an input to the node of an end, unless that is closed by then.
-func (e *memoryEnd) later(input func(d *driver)) {
-	e.owner.cluster.sent = append(e.owner.cluster.sent, func() {
-		if e.owner.ends[e.number] == e {
-			input(e.owner.driver)
-		}
-	})
-}
-
-func (e *memoryEnd) close() {
-	delete(e.owner.ends, e.number)
-	if other := e.other; other != nil {
-		other.later(func(d *driver) {
-			delete(other.owner.ends, other.number)
-			d.node.Closed(d.now(), other.conn, "Connection reset by peer")
-		})
+		breakOff("node %d does not start: %w", m.Port, err)
 	}
 }
 
 func (m *member) flush(c *node.Conn) {
-	e, remote := c.Shell.(*memoryEnd)
+	e, remote := c.Shell.(*virtual.End)
 	if !remote {
 		m.memoryNode.flush(c)
 		return
 	}
-	for e.other != nil && len(c.Out()) > 0 && !m.disk.dead {
-		data := slices.Clone(c.Out())
-		e.other.later(func(d *driver) { d.node.Receive(d.now(), e.other.conn, data) })
-		m.driver.node.Wrote(m.driver.now(), c, len(data))
+	for len(c.Out()) > 0 && !m.disk.dead {
+		e.Send(c.Out())
+		m.driver.node.Wrote(m.driver.now(), c, len(c.Out()))
 	}
 }
 
 func (m *member) hangup(c *node.Conn) {
-	if e, remote := c.Shell.(*memoryEnd); remote {
-		e.close()
+	if e, remote := c.Shell.(*virtual.End); remote {
+		e.Close()
 	}
 }
 
-func (m *member) dial(c *node.Conn) {
-	e, to, kind := m.open(c), netip.MustParseAddrPort(c.Addr), node.Client
-	port := to.Port()
-	if c.Kind == node.BusOut {
-		port, kind = port-busPortOffset, node.BusIn
+func (m *member) dial(c *node.Conn) { c.Shell = m.cluster.Dial(m.Host, c, c.Addr) }
+
+func (m *member) Accept(e *virtual.End, isBus bool, local, remote netip.AddrPort) any {
+	kind := node.Client
+	if isBus {
+		kind = node.BusIn
 	}
-	e.later(func(d *driver) {
-		other, from := m.cluster.members[port-7001], loopback(50000)
-		e.other = other.open(other.driver.node.Accept(other.driver.now(), kind, to, from))
-		e.other.other = e
-		d.node.Connected(d.now(), c, from, to)
-	})
+	c := m.driver.node.Accept(m.driver.now(), kind, local, remote)
+	c.Shell = e
+	return c
 }
 
-// step delivers some of what was sent, and gives every node a turn.
+func (m *member) Connected(e *virtual.End, local, remote netip.AddrPort) {
+	m.driver.node.Connected(m.driver.now(), e.Conn.(*node.Conn), local, remote)
+}
+
+func (m *member) Receive(e *virtual.End, data []byte) {
+	m.driver.node.Receive(m.driver.now(), e.Conn.(*node.Conn), data)
+}
+
+func (m *member) Closed(e *virtual.End) {
+	m.driver.node.Closed(m.driver.now(), e.Conn.(*node.Conn), "Connection reset by peer")
+}
+
+// step gives every node a turn, and delivers what arrives until the next one is due.
 func (c *memoryCluster) step() time.Duration {
-	arrives := c.sent[:c.rand.IntN(len(c.sent)+1)]
-	c.sent = c.sent[len(arrives):]
-	for _, deliver := range arrives {
-		deliver()
-	}
 	pause := 100 * time.Millisecond
 	for _, m := range c.members {
-		m.rand, m.disk.rand = c.rand, c.rand
-		if c.rand.IntN(2) == 0 {
+		m.rand, m.disk.rand = c.Chance, c.Chance
+		if c.Chance.IntN(2) == 0 {
 			m.work()
 		}
 		if m.turn(); m.ended() {
@@ -155,12 +115,13 @@ func (c *memoryCluster) step() time.Duration {
 			pause = 0
 		}
 	}
-	if len(c.sent) > 0 || pause == 0 {
-		pause = time.Duration(c.rand.IntN(2)) * time.Millisecond
+	if _, isOnItsWay := c.Next(); isOnItsWay || pause == 0 {
+		pause = time.Duration(c.Chance.IntN(2)) * time.Millisecond
 	}
 	for _, m := range c.members {
 		m.time = m.time.Add(pause)
 	}
+	c.Pass(pause)
 	return pause
 }
 
@@ -193,7 +154,7 @@ func (m *member) say(words ...string) string {
 			return reply
 		}
 		if m.cluster.step(); steps == 100_000 {
-			breakOff("node %d does not answer %v", m.port, words)
+			breakOff("node %d does not answer %v", m.Port, words)
 		}
 	}
 	return ""
@@ -201,7 +162,7 @@ func (m *member) say(words ...string) string {
 
 // insist repeats a command until it succeeds.
 func (m *member) insist(words ...string) (reply string) {
-	m.cluster.until(fmt.Sprintf("node %d accepts %.80v", m.port, words), func() bool {
+	m.cluster.until(fmt.Sprintf("node %d accepts %.80v", m.Port, words), func() bool {
 		life := m.lives
 		reply = m.say(words...)
 		return life == m.lives && (reply == "" || reply[0] != '-')

@@ -17,13 +17,15 @@ const (
 	slotMoved         = "slot moved under load"
 	asked             = "client redirected by ASK"
 	clusterDown       = "client refused by CLUSTERDOWN"
+	trapped           = "kill at an observed moment"
+	severalFail       = "failure of several shards at once"
 	allowedLoss       = "loss that the protocol allows"
 )
 
 // States returns the states of Result.Reached, in the order of reports.
 func States() []string {
 	return []string{unplannedFailover, plannedFailover, openSlotFailover, primaryRestarted, tornWrite, slotMoved, asked,
-		clusterDown, allowedLoss}
+		clusterDown, allowedLoss, trapped, severalFail}
 }
 
 // round has what has happened since the last audit. At its beginning, all writes are on every replica and disk.
@@ -39,6 +41,8 @@ type round struct {
 	unsynced  map[*machine]time.Duration // a node may have lost what it acknowledged after this time
 	// unguarded is a slot whose move was disturbed, or -1. Its keys are new to the target, whatever their age.
 	unguarded int
+	trap      *trap    // nil: none is set
+	newcomer  *machine // has been reset
 }
 
 func (r *round) shardOf(m *machine) []*machine {
@@ -100,7 +104,7 @@ func (w *world) beginRound() {
 
 // demandService waits until every client has a write acknowledged.
 func (w *world) demandService() {
-	since := w.now
+	since := w.Now
 	w.demand("every slot is served", func() string {
 		if i := slices.IndexFunc(w.clients, func(c *client) bool { return c.servedAt < since }); i >= 0 {
 			return fmt.Sprint("no write to slot ", w.clients[i].slot, " has been acknowledged")
@@ -109,21 +113,25 @@ func (w *world) demandService() {
 	})
 }
 
-// audit ends all faults, waits for the cluster, and checks every key.
-func (w *world) audit() {
-	w.network.heal()
+// startAll starts the nodes that are down.
+func (w *world) startAll() {
 	for _, m := range w.machines {
-		if m.isPaused {
-			m.resume()
-		} else if !m.isUp {
+		if !m.Up {
 			w.note("node %s starts", m.name)
 			m.start()
 		}
 	}
+}
+
+// audit ends all faults, waits for the cluster, and checks every key.
+func (w *world) audit() {
+	w.round.trap = nil
+	w.heal()
+	w.startAll()
 	w.demand("the nodes agree", w.disagreement)
 	w.demandService()
 	w.round.isOver = true
-	w.pass(nodeTimeout + time.Second) // the last requests end, and append-only files are synced
+	w.Pass(nodeTimeout + time.Second) // the last requests end, and append-only files are synced
 	w.demand("the nodes agree", w.disagreement)
 	w.demand("replicas have the keys of their primaries", w.lag)
 	keys := 0
@@ -215,6 +223,6 @@ func (w *world) deleteKey() {
 	if k.before = nil; k.counter != "" {
 		w.insist(owner, "DEL", k.counter)
 	}
-	w.pass(unsyncedFor)
+	w.Pass(unsyncedFor)
 	w.demand("replicas have the keys of their primaries", w.lag)
 }

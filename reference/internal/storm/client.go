@@ -35,7 +35,7 @@ type write struct {
 
 // client writes the keys of one slot, and never repeats a write.
 type client struct {
-	caller
+	*caller
 	slot     int
 	keys     []*key
 	at       *machine // that it takes for the owner
@@ -47,7 +47,7 @@ type client struct {
 
 // newClient returns a client with a slot of a range.
 func newClient(w *world, first, last int) *client {
-	c := &client{caller: caller{w, map[*machine]*end{}}, at: w.machines[0], slot: -1}
+	c := &client{caller: newCaller(w), at: w.machines[0], slot: -1}
 	tag := ""
 	for i := 0; c.slot < first || c.slot > last; i++ {
 		tag = "{" + strconv.Itoa(i) + "}"
@@ -65,25 +65,25 @@ func newClient(w *world, first, last int) *client {
 
 // burst makes the clients write quickly for a moment, so that writes are on their way when an event strikes.
 func (w *world) burst() {
-	w.round.burstUntil = w.now + burstLasts
+	w.round.burstUntil = w.Now + burstLasts
 	for _, c := range w.clients {
 		if !c.isBusy {
 			c.plan()
 		}
 	}
-	w.pass(w.upTo(burstLasts / 2))
+	w.Pass(w.UpTo(burstLasts / 2))
 }
 
 // plan plans the next write.
 func (c *client) plan() {
 	pause := meanPause
-	if c.now < c.round.burstUntil {
+	if c.Now < c.round.burstUntil {
 		pause = burstPause
 	}
 	c.isBusy = false
 	c.plans++
 	number := c.plans
-	c.after(c.upTo(2*pause), func() {
+	c.After(c.UpTo(2*pause), func() {
 		if number == c.plans && !c.round.isOver {
 			c.write()
 		}
@@ -94,7 +94,7 @@ func (c *client) write() {
 	const redirections = 5
 	c.isBusy = true
 	c.last++
-	k := c.keys[c.chance.IntN(len(c.keys))]
+	k := c.keys[c.Chance.IntN(len(c.keys))]
 	commands := [][]string{{"RPUSH", k.name, strconv.Itoa(c.last)}}
 	if k.counter != "" {
 		commands = [][]string{{"MULTI"}, commands[0], {"INCR", k.counter}, {"EXEC"}}
@@ -103,9 +103,9 @@ func (c *client) write() {
 }
 
 func (c *client) send(k *key, to *machine, commands, asking [][]string, redirections int) {
-	sent := c.now
+	sent := c.Now
 	c.call(to, nodeTimeout, slices.Concat(asking, commands), func(replies []reply) {
-		w := &write{value: c.last, at: c.now}
+		w := &write{value: c.last, at: c.Now}
 		refusal := slices.IndexFunc(replies, func(r reply) bool { return r.isError })
 		if refusal < 0 {
 			k.writes = append(k.writes, w)
@@ -127,7 +127,7 @@ func (c *client) send(k *key, to *machine, commands, asking [][]string, redirect
 				return
 			}
 		}
-		c.at = c.machines[c.chance.IntN(len(c.machines))]
+		c.at = c.machines[c.Chance.IntN(len(c.machines))]
 		c.plan()
 	})
 }
@@ -136,9 +136,14 @@ func (c *client) send(k *key, to *machine, commands, asking [][]string, redirect
 func (c *client) redirection(r reply) (code string, next *machine) {
 	code, _, _ = strings.Cut(r.text, " ")
 	port, _ := strconv.Atoi(r.text[strings.LastIndexByte(r.text, ':')+1:])
-	switch index := port - firstPort; {
-	case (code == "MOVED" || code == "ASK") && index >= 0 && index < len(c.machines):
-		return code, c.machines[index]
+	switch next := c.withPort(port); {
+	case code == "MOVED" || code == "ASK":
+		if next != nil {
+			return code, next
+		} else if port < firstPort || port >= firstPort+c.ports {
+			fail("clients are redirected only to addresses that nodes have had", "%s", r.text)
+		}
+		return "", nil
 	case code == "CLUSTERDOWN":
 		c.reach(clusterDown)
 	case !slices.Contains([]string{"TRYAGAIN", "LOADING", "READONLY", "UNBLOCKED"}, code):
@@ -150,7 +155,7 @@ func (c *client) redirection(r reply) (code string, next *machine) {
 // wait follows some writes by WAIT.
 func (c *client) wait(w *write) {
 	replicas := len(c.round.shardOf(w.by)) - 1
-	if replicas == 0 || c.chance.IntN(3) > 0 {
+	if replicas == 0 || c.Chance.IntN(3) > 0 {
 		c.plan()
 		return
 	}

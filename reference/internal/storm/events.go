@@ -22,6 +22,13 @@ var kinds = []kind{
 	{"replica-moves", (*world).replicaMoves}, {"links-break", (*world).linksBreak}, {"partition", (*world).partition},
 	{"failover", (*world).failover}, {"forced-failover", (*world).forcedFailover}, {"move", (*world).move},
 	{"interrupted-move", (*world).interruptedMove}, {"atomic-move", (*world).atomicMove},
+	{"replica-rejoins", (*world).replicaRejoins}, {"struck-failover", (*world).struckFailover},
+	{"shards-fail", (*world).shardsFail}, {"failovers", (*world).failovers},
+	{"addresses-change", (*world).addressesChange},
+}
+
+func kindNamed(name string) kind {
+	return kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == name })]
 }
 
 func pick[T any](w *world, choices ...T) T { return choices[w.choice.IntN(len(choices))] }
@@ -43,7 +50,7 @@ func (w *world) background() {
 	switch w.choice.IntN(6) {
 	case 0:
 		w.note("what node %s sends is late", m.name)
-		w.network.slow[m] = true
+		m.Late = nodeTimeout / 4
 	case 1:
 		w.tell(m, pick(w, "BGSAVE", "BGREWRITEAOF"))
 	}
@@ -56,12 +63,12 @@ func (w *world) kill(m *machine) {
 		w.note("the power of node %s fails", m.name)
 		if m.CutPower(); w.fsync != "always" {
 			for _, member := range w.round.shardOf(m) {
-				w.round.unsynced[member] = w.now - unsyncedFor
+				w.round.unsynced[member] = w.Now - unsyncedFor
 			}
 		}
 	case 1:
 		m.KillAt(1 + w.choice.IntN(4))
-		if w.pass(burstLasts); !m.isUp {
+		if w.Pass(burstLasts); !m.Up {
 			w.reach(tornWrite)
 		}
 		fallthrough
@@ -75,7 +82,7 @@ func (w *world) kill(m *machine) {
 func (w *world) shutDown(m *machine) {
 	w.tell(m, "SHUTDOWN")
 	w.demand("a node shuts down", func() string {
-		if m.isUp {
+		if m.Up {
 			return "node " + m.name + " runs"
 		}
 		return ""
@@ -87,8 +94,11 @@ func (w *world) cut(both bool, group ...*machine) {
 	for _, m := range group {
 		w.note("node %s is cut off%s", m.name, map[bool]string{false: ", but still receives"}[both])
 		for _, other := range w.machines {
-			if !slices.Contains(group, other) {
-				w.network.cut[path{m, other}], w.network.cut[path{other, m}] = true, both
+			if slices.Contains(group, other) {
+				continue
+			}
+			if w.Cut(m.Host, other.Host); both {
+				w.Cut(other.Host, m.Host)
 			}
 		}
 	}
@@ -99,7 +109,7 @@ func (w *world) takeDown(m *machine) {
 	switch w.choice.IntN(5) {
 	case 0:
 		w.note("node %s is paused", m.name)
-		m.isPaused = true
+		m.Paused = true
 	case 1:
 		w.cut(w.choice.IntN(2) == 0, m)
 	case 2:
@@ -113,7 +123,7 @@ func (w *world) takeDown(m *machine) {
 func (w *world) mayDelay(primary *machine) {
 	if w.choice.IntN(2) == 0 {
 		w.note("what node %s sends is late", primary.name)
-		w.network.slow[primary] = true
+		primary.Late = nodeTimeout / 4
 	}
 	w.burst()
 }
@@ -132,13 +142,19 @@ func (w *world) primaryFails() {
 		w.mayDelay(primary)
 		w.takeDown(primary)
 		w.demandFailover(primary)
-		w.pass(2 * nodeTimeout)
+		w.Pass(2 * nodeTimeout)
 		w.demandService()
 	}
 }
 
 // restart ends nodes in a way that their files can bear, and starts them again.
 func (w *world) restart(machines ...*machine) {
+	w.end(machines...)
+	w.startAll()
+}
+
+// end ends nodes in a way that their files can bear, for a restart that comes before anybody takes over.
+func (w *world) end(machines ...*machine) {
 	orderly := w.fsync == "" || w.choice.IntN(3) == 0
 	w.burst()
 	for _, m := range machines {
@@ -148,11 +164,7 @@ func (w *world) restart(machines ...*machine) {
 			w.kill(m)
 		}
 	}
-	w.pass(w.upTo(time.Second))
-	for _, m := range machines {
-		w.note("node %s starts", m.name)
-		m.start()
-	}
+	w.Pass(w.UpTo(time.Second))
 	w.reach(primaryRestarted)
 }
 
@@ -161,20 +173,50 @@ func (w *world) primaryRestarts() {
 	w.restart(primary)
 }
 
-// allRestart ends the replicas first, so that none of them takes over.
-func (w *world) allRestart() {
+// replicasFirst returns all machines, in an order in which they can end without a failover.
+func (w *world) replicasFirst() []*machine {
 	var replicas, primaries []*machine
 	for _, shard := range w.round.shards {
 		primaries, replicas = append(primaries, shard[0]), append(replicas, shard[1:]...)
 	}
-	w.restart(append(replicas, primaries...)...)
+	return append(replicas, primaries...)
+}
+
+func (w *world) allRestart() { w.restart(w.replicasFirst()...) }
+
+// addressesChange restarts all nodes with new ports: all at once, after which an operator has to introduce them to
+// each other, or one after the other, after which they have to find each other.
+func (w *world) addressesChange() {
+	groups := [][]*machine{w.replicasFirst()}
+	atOnce := w.choice.IntN(2) == 0
+	if !atOnce {
+		groups = slices.Collect(slices.Chunk(groups[0], 1))
+	}
+	for _, group := range groups {
+		w.end(group...)
+		for _, m := range group {
+			m.Port = w.freePort()
+			w.note("node %s gets the port %d", m.name, m.Port)
+		}
+		w.startAll()
+		if atOnce {
+			for _, m := range group[1:] {
+				w.meet(m, group[0])
+			}
+		}
+		w.demand("the nodes agree", w.disagreement)
+	}
+}
+
+func (w *world) meet(m, other *machine) {
+	w.insist(m, "CLUSTER", "MEET", "127.0.0.1", strconv.Itoa(other.Port))
 }
 
 func (w *world) replicaFails() {
 	if _, replica := w.shardWith(1); replica != nil {
 		w.burst()
 		w.takeDown(replica)
-		w.pass(w.upTo(4 * nodeTimeout))
+		w.Pass(w.UpTo(4 * nodeTimeout))
 		w.demandService()
 	}
 }
@@ -186,13 +228,21 @@ func (w *world) replicaMoves() {
 	}
 }
 
+func (w *world) breakLinks(m *machine) {
+	w.note("the links of node %s break", m.name)
+	for _, e := range w.Ends(m.Host) {
+		if e.Other.Host != nil {
+			e.BreakOff()
+		}
+	}
+}
+
 func (w *world) linksBreak() {
 	m := pick(w, w.machines...)
 	for range 1 + w.choice.IntN(3) {
 		w.burst()
-		w.note("the links of node %s break", m.name)
-		w.network.reset(func(e *end) bool { return e.owner == m && e.other.owner != nil })
-		w.pass(w.upTo(time.Second))
+		w.breakLinks(m)
+		w.Pass(w.UpTo(time.Second))
 	}
 }
 
@@ -200,7 +250,7 @@ func (w *world) linksBreak() {
 func (w *world) partition() {
 	w.burst()
 	w.cut(true, slices.DeleteFunc(slices.Clone(w.machines), func(*machine) bool { return w.choice.IntN(3) > 0 })...)
-	w.pass(w.upTo(4 * nodeTimeout))
+	w.Pass(w.UpTo(4 * nodeTimeout))
 	w.note("the network is whole again")
 }
 
@@ -212,15 +262,54 @@ func (w *world) failover() {
 		w.mayDelay(primary)
 		w.round.successor = replica
 		w.tell(replica, "CLUSTER", "FAILOVER")
-		w.pass(manualFailoverLasts)
+		w.Pass(manualFailoverLasts)
 	}
+}
+
+// failovers lets two nodes replace each other several times, each as soon as the other follows it.
+func (w *world) failovers() {
+	primary, replica := w.shardWith(1)
+	if primary == nil {
+		return
+	}
+	for range 2 + w.choice.IntN(3) {
+		w.burst()
+		w.round.successor = replica
+		w.tell(replica, "CLUSTER", "FAILOVER")
+		for began := w.Now; replica.isReplica || !primary.isReplica; w.Pass(10 * time.Millisecond) {
+			if w.Now-began > manualFailoverLasts {
+				return
+			}
+		}
+		primary, replica = replica, primary
+	}
+}
+
+// shardsFail takes down as many primaries as leave a majority.
+func (w *world) shardsFail() {
+	var failed []*machine
+	w.burst()
+	for _, i := range w.choice.Perm(len(w.clients)) {
+		primary := w.round.owners[w.clients[i].slot]
+		if len(failed) < (w.primaries-1)/2 && len(w.round.shardOf(primary)) > 1 && !slices.Contains(failed, primary) {
+			failed = append(failed, primary)
+			w.kill(primary)
+		}
+	}
+	if len(failed) > 1 {
+		w.reach(severalFail)
+	}
+	for _, primary := range failed {
+		w.demandFailover(primary)
+	}
+	w.demandService()
 }
 
 func (w *world) forcedFailover() {
 	if primary, replica := w.shardWith(1); primary != nil {
 		w.mayDelay(primary)
 		w.tell(replica, "CLUSTER", "FAILOVER", pick(w, "FORCE", "TAKEOVER"))
-		w.pass(manualFailoverLasts)
+		w.Pass(manualFailoverLasts)
 	}
 }
 
@@ -250,7 +339,7 @@ func (w *world) migrate(slot int, source, target *machine, keys int, options ...
 		if len(left) == 0 {
 			return
 		}
-		w.insist(source, append([]string{"MIGRATE", "127.0.0.1", strconv.Itoa(target.port), left[0].text, "0", "10000"},
+		w.insist(source, append([]string{"MIGRATE", "127.0.0.1", strconv.Itoa(target.Port), left[0].text, "0", "10000"},
 			options...)...)
 	}
 }
@@ -277,7 +366,7 @@ func (w *world) interruptedMove() {
 	w.migrate(slot, source, target, 2)
 	w.kill(victim)
 	w.demandFailover(victim)
-	w.pass(2 * nodeTimeout)
+	w.Pass(2 * nodeTimeout)
 	shard := w.round.shardOf(victim)[1:]
 	successor := shard[slices.IndexFunc(shard, func(m *machine) bool { return !m.isReplica })]
 	if victim == target {

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"time"
-
-	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // Result is the run of one history.
@@ -45,8 +43,9 @@ func (c *cluster) arguments(port int) []string {
 // history is a cluster and its events.
 type history struct {
 	cluster
-	seed   uint64
-	events []event
+	seed               uint64
+	isFormedAmidFaults bool
+	events             []event
 }
 
 type event struct {
@@ -56,10 +55,15 @@ type event struct {
 
 // draw returns the history of a seed. defects names deliberate errors for its nodes, or is "".
 func draw(seed uint64, defects string) history {
-	const events, optionOneIn = 12, 4
+	const events, optionOneIn, largeOneIn, largeEvents = 12, 4, 16, 2
 	r := rand.New(rand.NewPCG(seed, 0))
 	h := history{seed: seed, cluster: cluster{primaries: 3 + r.IntN(3), replicas: []int{0, 1, 1, 1, 2}[r.IntN(5)],
 		fsync: []string{"", "everysec", "always"}[r.IntN(3)]}}
+	count := events
+	if r.IntN(largeOneIn) == 0 { // its traffic grows with the square of its nodes
+		h.primaries, h.replicas, count = 6+r.IntN(7), 1, largeEvents
+	}
+	h.isFormedAmidFaults = r.IntN(2) == 0
 	for _, option := range [][]string{
 		{"--repl-backlog-size", "16384"}, {"--repl-diskless-sync", "no"}, {"--repl-diskless-load", "swapdb"},
 		{"--cluster-require-full-coverage", "no"}, {"--aof-use-rdb-preamble", "no"},
@@ -73,8 +77,11 @@ func draw(seed uint64, defects string) history {
 		h.options = append(h.options, "--defect", defects)
 	}
 	on := r.Perm(len(kinds))[:2+r.IntN(4)] // a few kinds meet each other more often than many would
-	for range events {
+	for range count {
 		h.events = append(h.events, event{kinds[on[r.IntN(len(on))]], r.Uint64()})
+	}
+	if count == largeEvents {
+		h.events[0].kind = kindNamed("shards-fail")
 	}
 	return h
 }
@@ -108,41 +115,20 @@ func (h history) play() (result *Result) {
 		default:
 			result.Rule, result.Text = "nothing panics", fmt.Sprintf("%v\n%s", problem, debug.Stack())
 		}
-		result.NodeTime, result.Digest = w.now*time.Duration(len(w.machines)), w.digest.Sum64()
+		result.NodeTime, result.Digest = w.Now*time.Duration(len(w.machines)), w.digest.Sum64()
 	}()
 	w.note("%d primaries with %d replicas each: %q", h.primaries, h.replicas, h.arguments(firstPort))
-	w.form()
+	w.choice = rand.New(rand.NewPCG(h.seed, 4))
+	w.form(h.isFormedAmidFaults)
 	for _, e := range h.events {
 		result.Events++
-		*w.chance, w.choice = *rand.New(rand.NewPCG(e.chance, 2)), rand.New(rand.NewPCG(e.chance, 3))
+		*w.Chance, w.choice = *rand.New(rand.NewPCG(e.chance, 2)), rand.New(rand.NewPCG(e.chance, 3))
 		w.note("-- %s", e.kind.name)
 		w.beginRound()
-		w.pass(w.upTo(nodeTimeout))
+		w.Pass(w.UpTo(nodeTimeout))
 		w.background()
 		e.kind.happen(w)
 		w.audit()
 	}
 	return result
-}
-
-// form makes a cluster of the machines, with a client for each primary.
-func (w *world) form() {
-	for i, m := range w.machines {
-		m.start()
-		m.id = w.insist(m, "CLUSTER", "MYID").text
-		w.insist(m, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1))
-		if i < w.primaries {
-			first, last := slot.Count*i/w.primaries, slot.Count*(i+1)/w.primaries-1
-			w.insist(m, "CLUSTER", "ADDSLOTSRANGE", strconv.Itoa(first), strconv.Itoa(last))
-			w.clients = append(w.clients, newClient(w, first, last))
-		}
-		for _, other := range w.machines[:i] {
-			w.insist(m, "CLUSTER", "MEET", "127.0.0.1", strconv.Itoa(other.port))
-		}
-	}
-	for i, m := range w.machines[w.primaries:] {
-		w.insist(m, "CLUSTER", "REPLICATE", w.machines[i%w.primaries].id)
-	}
-	w.demand("the nodes agree", w.disagreement)
-	w.demand("replicas have the keys of their primaries", w.lag)
 }

@@ -1,11 +1,11 @@
 package storm
 
 import (
-	"net/netip"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/virtual"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
@@ -52,16 +52,17 @@ func (r reply) number() int {
 // caller has the connections of one client. It sends one request at a time.
 type caller struct {
 	*world
-	ends map[*machine]*end
+	ends map[*machine]*virtual.End
 }
+
+func newCaller(w *world) *caller { return &caller{w, map[*machine]*virtual.End{}} }
 
 // call sends commands in one write. done gets their replies, or nil if the connection breaks or the time is over.
 func (c *caller) call(to *machine, limit time.Duration, commands [][]string, done func([]reply)) {
 	e := c.ends[to]
-	if e == nil || e.closed {
-		e = &end{}
+	if e == nil || e.Closed() {
+		e = c.Connect(to.Port)
 		c.ends[to] = e
-		c.connect(e, to.port, func(_, _ netip.AddrPort) {})
 	}
 	var request, received []byte
 	var replies []reply
@@ -72,8 +73,8 @@ func (c *caller) call(to *machine, limit time.Duration, commands [][]string, don
 			done(replies)
 		}
 	}
-	e.lost = func() { finish(nil) }
-	e.receive = func(data []byte) {
+	e.Lost = func() { finish(nil) }
+	e.Received = func(data []byte) {
 		received = append(received, data...)
 		for r, n := parseReply(received); n > 0; r, n = parseReply(received) {
 			replies, received = append(replies, r), received[n:]
@@ -82,15 +83,15 @@ func (c *caller) call(to *machine, limit time.Duration, commands [][]string, don
 			finish(replies)
 		}
 	}
-	c.after(limit, func() {
+	c.After(limit, func() {
 		if !over {
-			e.breakOff()
+			e.BreakOff()
 		}
 	})
 	for _, command := range commands {
 		request = resp.AppendCommandStrings(request, command...)
 	}
-	e.send(request)
+	e.Send(request)
 }
 
 // ask sends a command of the operator, and passes time until it has ended. A missing reply becomes an error.

@@ -2,7 +2,6 @@ package storm
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -27,8 +26,7 @@ func TestFindsAndShrinksDeliberateErrors(t *testing.T) {
 	var events []event
 	for i, name := range []string{"links-break", "atomic-move", "atomic-move", "atomic-move", "atomic-move",
 		"all-restart", "move", "primary-fails"} {
-		events = append(events,
-			event{kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == name })], uint64(i)})
+		events = append(events, event{kindNamed(name), uint64(i)})
 	}
 	for defect, want := range map[string]struct {
 		rule   string

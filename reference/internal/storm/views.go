@@ -29,9 +29,11 @@ func (l line) owns(slot int) bool {
 }
 
 // view asks a node for CLUSTER NODES. The lines are sorted, and there are none if it does not answer.
-func (w *world) view(m *machine) (lines []line) {
+func (w *world) view(m *machine) []line { return parseNodes(w.ask(m, "CLUSTER", "NODES").text) }
+
+func parseNodes(nodes string) (lines []line) {
 	const slotsAt = 8
-	for text := range strings.Lines(w.ask(m, "CLUSTER", "NODES").text) {
+	for text := range strings.Lines(nodes) {
 		if f := strings.Fields(text); len(f) >= slotsAt {
 			epoch, _ := strconv.Atoi(f[6])
 			lines = append(lines, line{f[0], f[2], f[3], f[7], epoch, f[slotsAt:]})
@@ -62,7 +64,7 @@ func (w *world) withID(id string) *machine {
 func (w *world) ownerOf(slot int) (owner *machine) {
 	greatest := -1
 	for _, m := range w.machines {
-		if m.isUp && !m.isPaused && !m.isReplica {
+		if m.Up && !m.Paused && !m.isReplica {
 			if own := w.own(m); own.owns(slot) && own.epoch > greatest {
 				owner, greatest = m, own.epoch
 			}

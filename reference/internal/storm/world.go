@@ -1,14 +1,16 @@
 package storm
 
 import (
-	"container/heap"
+	"encoding/binary"
 	"fmt"
 	"hash"
 	"hash/fnv"
+	"math"
 	"math/rand/v2"
 	"strconv"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/virtual"
 	"github.com/clusterspec/clusterspec/reference/server"
 )
 
@@ -22,17 +24,15 @@ const (
 // world is a cluster with its clients, in virtual time.
 type world struct {
 	cluster
-	now      time.Duration
-	agenda   agenda
-	chance   *rand.Rand // of times, clients and disks
-	choice   *rand.Rand // of an event: it picks the same nodes when shrinking has removed another
-	machines []*machine
-	network  network
-	clients  []*client
-	operator *caller
-	round    round
-	result   *Result
-	digest   hash.Hash64 // of all traffic and its times
+	*virtual.Network            // its chance is also that of clients and disks
+	choice           *rand.Rand // of an event: it picks the same nodes when shrinking has removed another
+	machines         []*machine
+	ports            int // that machines have had
+	clients          []*client
+	operator         *caller
+	round            round
+	result           *Result
+	digest           hash.Hash64 // of all traffic and its times
 }
 
 // failure is the panic that ends a history.
@@ -42,9 +42,8 @@ type failure struct{ rule, text string }
 func fail(rule, format string, args ...any) { panic(failure{rule, fmt.Sprintf(format, args...)}) }
 
 func newWorld(c cluster, seed uint64, result *Result) *world {
-	w := &world{cluster: c, chance: rand.New(rand.NewPCG(seed, 1)), result: result, digest: fnv.New64a()}
-	w.operator = &caller{w, map[*machine]*end{}}
-	w.network.heal()
+	w := &world{cluster: c, Network: virtual.New(rand.New(rand.NewPCG(seed, 1))), result: result, digest: fnv.New64a()}
+	w.operator, w.Sent = newCaller(w), w.sent
 	for i := range c.primaries * (1 + c.replicas) {
 		m := w.addMachine(string(rune('A' + i%c.primaries)))
 		if i >= c.primaries {
@@ -56,153 +55,66 @@ func newWorld(c cluster, seed uint64, result *Result) *world {
 
 func (w *world) addMachine(name string) *machine {
 	epoch := time.UnixMilli(1_800_000_000_000)
-	m := &machine{world: w, port: firstPort + len(w.machines), name: name}
-	m.Virtual = server.NewVirtual(func() time.Time { return epoch.Add(w.now) }, w.chance, m)
+	m := &machine{world: w, name: name}
+	m.Host = w.Add(w.freePort(), m)
+	m.Virtual = server.NewVirtual(func() time.Time { return epoch.Add(w.Now) }, w.Chance, m)
 	w.machines = append(w.machines, m)
 	return m
 }
 
+// freePort returns a port that no machine has had.
+func (w *world) freePort() int {
+	w.ports++
+	return firstPort + w.ports - 1
+}
+
+func (w *world) withPort(port int) *machine {
+	for _, m := range w.machines {
+		if m.Port == port {
+			return m
+		}
+	}
+	return nil
+}
+
+func (w *world) sent(from *virtual.End, data []byte) {
+	w.digest.Write(binary.LittleEndian.AppendUint64(nil, uint64(w.Now)))
+	w.digest.Write(data)
+	if w.round.trap != nil && from.IsBus {
+		w.round.trap.sent(from.Host, data)
+	}
+}
+
+// heal ends all faults of the network, and all pauses.
+func (w *world) heal() {
+	for _, m := range w.machines {
+		if m.Paused {
+			m.plan(0)
+		}
+	}
+	w.Heal()
+}
+
 // note adds a line to the story of the history.
 func (w *world) note(format string, args ...any) {
-	w.result.Story = append(w.result.Story, fmt.Sprintf("%9.3f s  ", w.now.Seconds())+fmt.Sprintf(format, args...))
-}
-
-// task is something that happens at a time. Those of the same time keep their order.
-type task struct {
-	at     time.Duration
-	number int
-	do     func()
-}
-
-// agenda implements heap.Interface.
-type agenda struct {
-	tasks []*task
-	added int
-}
-
-func (a *agenda) Len() int      { return len(a.tasks) }
-func (a *agenda) Swap(i, j int) { a.tasks[i], a.tasks[j] = a.tasks[j], a.tasks[i] }
-func (a *agenda) Push(t any)    { a.tasks = append(a.tasks, t.(*task)) }
-
-func (a *agenda) Less(i, j int) bool {
-	x, y := a.tasks[i], a.tasks[j]
-	return x.at < y.at || x.at == y.at && x.number < y.number
-}
-
-func (a *agenda) Pop() any {
-	last := a.tasks[len(a.tasks)-1]
-	a.tasks = a.tasks[:len(a.tasks)-1]
-	return last
-}
-
-func (w *world) after(delay time.Duration, do func()) {
-	w.agenda.added++
-	heap.Push(&w.agenda, &task{w.now + delay, w.agenda.added, do})
+	w.result.Story = append(w.result.Story, fmt.Sprintf("%9.3f s  ", w.Now.Seconds())+fmt.Sprintf(format, args...))
 }
 
 // runUntil runs tasks until one of them has set done.
 func (w *world) runUntil(done *bool) {
-	for !*done {
-		next := heap.Pop(&w.agenda).(*task)
-		w.now = next.at
-		next.do()
+	for !*done && w.Step(math.MaxInt64) {
 	}
-}
-
-func (w *world) pass(d time.Duration) {
-	over := false
-	w.after(d, func() { over = true })
-	w.runUntil(&over)
-}
-
-// upTo returns a random time below a limit.
-func (w *world) upTo(limit time.Duration) time.Duration {
-	return time.Duration(w.chance.Int64N(int64(limit)))
 }
 
 // demand passes time until there is no problem, and ends the history if that takes too long.
 func (w *world) demand(rule string, problem func() string) {
-	for began, pause := w.now, 20*time.Millisecond; ; pause = min(2*pause, time.Second) {
+	for began, pause := w.Now, 20*time.Millisecond; ; pause = min(2*pause, time.Second) {
 		text := problem()
 		if text == "" {
 			return
-		} else if w.now-began > patience {
+		} else if w.Now-began > patience {
 			fail(rule, "after %v, %s", patience, text)
 		}
-		w.pass(pause)
+		w.Pass(pause)
 	}
-}
-
-// machine runs one node after the other. It implements server.VirtualNetwork.
-type machine struct {
-	*server.Virtual
-	world *world
-	name  string
-	port  int
-	id    string
-
-	isUp, isPaused, isReplica bool
-	turnAt                    time.Duration // of the next turn
-	turns                     int           // that were planned; only the last one takes place
-}
-
-func (m *machine) start(options ...string) {
-	if err := m.Start(append(m.world.arguments(m.port), options...)); err != nil {
-		fail("a node starts with its files", "node %s: %v", m.name, err)
-	}
-	n, _ := m.Node()
-	m.isUp, m.isPaused, m.isReplica = true, false, n.IsReplica()
-	m.plan(0)
-}
-
-func (m *machine) plan(delay time.Duration) {
-	m.turns++
-	number := m.turns
-	m.turnAt = m.world.now + delay
-	m.world.after(delay, func() {
-		if number == m.turns && m.isUp && !m.isPaused {
-			m.turn()
-		}
-	})
-}
-
-// wake plans a turn after an input. Inputs that arrive until then share it.
-func (m *machine) wake() {
-	const soon = 50 * time.Microsecond
-	if m.turnAt > m.world.now+soon {
-		m.plan(soon)
-	}
-}
-
-func (m *machine) turn() {
-	const least = 200 * time.Microsecond // work takes time, or a busy node would stop the clock
-	sleep := m.Turn()
-	if m.checkEnded() {
-		return
-	}
-	n, _ := m.Node()
-	if m.isReplica && !n.IsReplica() && m.world.round.shards != nil { // a Stage has no rounds
-		m.world.promoted(m)
-	}
-	m.isReplica = n.IsReplica()
-	m.plan(max(sleep, least))
-}
-
-// checkEnded closes the connections of a node that has ended, and reports whether it has.
-func (m *machine) checkEnded() bool {
-	ended, err := m.Ended()
-	if err != nil {
-		fail("no node crashes", "node %s: %v", m.name, err)
-	}
-	if ended {
-		m.isUp = false
-		m.world.network.reset(func(e *end) bool { return e.owner == m })
-	}
-	return ended
-}
-
-func (m *machine) resume() {
-	m.isPaused = false
-	m.plan(0)
-	m.world.network.release()
 }
