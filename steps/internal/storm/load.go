@@ -39,6 +39,7 @@ func (s *search) examineLoad(can abilities) {
 	passes := func(scenario string) bool { return s.player.KnownFault(scenario) == nil }
 	can[withExpiries], can[withScripts] = can[canExpire], can.all(canScript, redirectsScripts)
 	can[withSubscriptions] = can[withSubscriptions] && s.player.Lacks(canReadBus) == "" // it carries the messages
+	can[redirectsBlocked] = passes("migration/blocked/4")
 	can[canMoveDatabases] = can[canMoveDatabases] && passes("atomic/changes/7") && passes("atomic/replicas/5")
 	can[canCount] = s.player.Lacks(canCount) == ""
 }
