@@ -16,7 +16,7 @@ const (
 	// group is the name of the consumer group of a stream, and of its only consumer.
 	group = "audit"
 	// Before one write in dismissEvery, the waiter of the key is disconnected.
-	dismissEvery = 8
+	dismissEvery = 4
 )
 
 // waiter is a blocked client. It takes the elements of one key, one at a time, and waits for each without a timeout.
