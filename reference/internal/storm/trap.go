@@ -87,6 +87,11 @@ func (w *world) struckFailover() {
 		return
 	}
 	moment, isPlanned := pick(w, afterVote, afterClaim, afterChange), w.choice.IntN(2) == 0
+	if w.fsync == "" { // an older snapshot may have keys of slots that have left, which only an operator can mend
+		for _, m := range w.machines {
+			w.insist(m, "SAVE")
+		}
+	}
 	w.burst()
 	if !isPlanned {
 		w.kill(primary)
