@@ -12,6 +12,9 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/clusterspec/clusterspec/compose/target/internal/proc"
+	"github.com/clusterspec/clusterspec/internal/procgroup"
 )
 
 // programLimit limits one run of a user's adapter.
@@ -100,7 +103,7 @@ func arguments(c Change) []string {
 	return words
 }
 
-// run runs the command and returns its standard output.
+// run runs the command and returns its standard output. Unless it succeeds, what it has started ends with it.
 func (p *program) run(ctx context.Context, args, env []string, input string) (string, error) {
 	script, name := p.command+` "$@"`, "the adapter "+p.command+" "+strings.Join(args, " ")
 	if p.onlyForms {
@@ -112,10 +115,21 @@ func (p *program) run(ctx context.Context, args, env []string, input string) (st
 	cmd := exec.CommandContext(ctx, "sh", append([]string{"-c", script, "sh"}, args...)...)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &printed, &complaints
-	cmd.WaitDelay = time.Second
+	cmd.WaitDelay, cmd.SysProcAttr = time.Second, procgroup.Own()
+	cmd.Cancel = func() error { killFamily(cmd.Process.Pid); return nil }
 	if err := cmd.Run(); err != nil {
+		if cmd.Process != nil {
+			procgroup.Kill(cmd.Process.Pid)
+		}
 		return "", fmt.Errorf("%s failed: %w\n%s", name, errors.Join(err, context.Cause(ctx)),
 			LogEnds(printed.String()+complaints.String()))
 	}
 	return printed.String(), nil
+}
+
+// killFamily kills the group of a process, and those that its descendants have made, as timeout(1) does.
+func killFamily(leader int) {
+	for _, pid := range append([]int{leader}, proc.Descendants(leader)...) {
+		procgroup.Kill(pid)
+	}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 
 	"github.com/clusterspec/clusterspec/compose/target/internal/proc"
@@ -19,7 +18,7 @@ func childAttributes() *syscall.SysProcAttr {
 }
 
 // Paused implements Process. After SIGSTOP each thread stops when it notices, and may still answer a client before.
-func (c *child) Paused() bool { return !procIsOurs() || hasStopped(c.PID(), c.groups()) }
+func (c *child) Paused() bool { return !proc.IsOurs() || hasStopped(c.PID(), c.groups()) }
 
 // hasStopped reports whether a process and its descendants have stopped, as far as they are in the groups. Looking at
 // all processes instead would take seconds beside hundreds of nodes.
@@ -50,7 +49,7 @@ func hasThreadOutside(dir string, group int, states string) bool {
 
 // straysBelow lists the descendants of a process that are not in a group. It leaves out those that have joined ours.
 func straysBelow(pid, group int) (found []stray) {
-	if !procIsOurs() {
+	if !proc.IsOurs() {
 		return nil
 	}
 	for _, child := range proc.Children(pid) {
@@ -62,13 +61,6 @@ func straysBelow(pid, group int) (found []stray) {
 	}
 	return found
 }
-
-// procIsOurs reports whether /proc has our process ids. In a PID namespace that has not mounted its own, the same
-// numbers are those of other processes.
-var procIsOurs = sync.OnceValue(func() bool {
-	self, err := os.Readlink("/proc/self")
-	return err == nil && self == strconv.Itoa(os.Getpid())
-})
 
 func procDir(pid int) string { return "/proc/" + strconv.Itoa(pid) }
 

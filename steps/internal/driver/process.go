@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/procgroup"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 )
 
@@ -93,14 +94,15 @@ func (p *Process) start(l *Library) error {
 	defer stdout.Close()
 	p.cmd, p.input, p.output = exec.Command(l.command[0], l.command[1:]...), input, output
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = stdin, stdout, &p.stderr
-	p.cmd.Env, p.cmd.SysProcAttr, p.cmd.WaitDelay = append(os.Environ(), l.env...), ownGroup(), time.Second
+	p.cmd.Env, p.cmd.WaitDelay = append(os.Environ(), l.env...), time.Second
+	p.cmd.SysProcAttr = procgroup.Own() // Ctrl-C would look like a crash
 	if err := p.cmd.Start(); err != nil {
 		return errors.Join(err, input.Close(), output.Close())
 	}
 	go func() {
 		defer close(p.exited)
-		_ = p.cmd.Wait()         // ProcessState has the result
-		killGroup(p.cmd.Process) // its children would keep the output open
+		_ = p.cmd.Wait()                  // ProcessState has the result
+		procgroup.Kill(p.cmd.Process.Pid) // its children would keep the output open
 	}()
 	return nil
 }
@@ -173,7 +175,7 @@ func (p *Process) Close() {
 	select {
 	case <-p.exited:
 	default:
-		killGroup(p.cmd.Process)
+		procgroup.Kill(p.cmd.Process.Pid)
 		<-p.exited
 	}
 	p.output.Close()
