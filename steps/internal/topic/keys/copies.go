@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -27,7 +28,8 @@ func (t *topic) copyStatements() []step.Sentence {
 // copies is what the nodes had when the keys were noted.
 type copies struct {
 	keys      map[string]bool
-	primaries map[string]string // the id of each node's primary, or ""
+	holders   map[string][]string // the keys of each node
+	primaries map[string]string   // the id of each node's primary, or ""
 }
 
 // holdings returns the keys of a node and the id of its primary. A node that is loading, or does not answer, shows
@@ -45,13 +47,14 @@ func (t *topic) holdings(m *cluster.Member) (keys []wire.Value, primary string) 
 }
 
 func (t *topic) noteCopies(first, last int) error {
-	t.noted = copies{keys: map[string]bool{}, primaries: map[string]string{}}
+	t.noted = copies{keys: map[string]bool{}, holders: map[string][]string{}, primaries: map[string]string{}}
 	err := t.Each("every running node", func(m *cluster.Member) error {
 		keys, primary := t.holdings(m)
 		t.noted.primaries[m.Name] = primary
 		for _, key := range keys {
 			if slot := wire.SlotOf(key.Text); first <= slot && slot <= last {
 				t.noted.keys[key.Text] = true
+				t.noted.holders[m.Name] = append(t.noted.holders[m.Name], key.Text)
 			}
 		}
 		return nil
@@ -78,10 +81,34 @@ func (t *topic) copiesRemain() error {
 		for _, key := range keys {
 			delete(missing, key.Text)
 		}
+		if len(missing) > 0 {
+			for _, key := range t.hiddenAmong(missing, m, len(keys)) {
+				delete(missing, key)
+			}
+		}
 		if len(missing) == 0 {
 			return t.Check("", true, "", "")
 		}
 	}
 	return t.Check("", false, fmt.Sprintf("none of %d of the %d keys, such as %q", len(missing), len(t.noted.keys),
 		show.Text(slices.Min(slices.Collect(maps.Keys(missing))))), "a copy of every noted key")
+}
+
+// hiddenAmong returns the keys that a node has kept but does not list. Since Redis 8.4, KEYS leaves out the slots that
+// a node's shard does not own, and only INFO still counts their keys. They are taken to be those that the node had when
+// they were noted, if there are enough.
+func (t *topic) hiddenAmong(keys map[string]bool, m *cluster.Member, listed int) []string {
+	v, err := t.Cluster.View(t.Ctx, m)
+	if err != nil {
+		return nil
+	}
+	shard, _ := v.Line(t.Cluster.NameOf(cmp.Or(v.Own().PrimaryID, v.Own().ID)))
+	hidden := slices.DeleteFunc(slices.Clone(t.noted.holders[m.Name]),
+		func(key string) bool { return !keys[key] || shard.Owns(wire.SlotOf(key)) })
+	info, _ := m.Info(t.Ctx, "INFO", "keyspace")
+	var count int
+	if _, err := fmt.Sscanf(info["db0"], "keys=%d", &count); err != nil || count-listed < len(hidden) {
+		return nil
+	}
+	return hidden
 }
