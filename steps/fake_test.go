@@ -2,6 +2,7 @@ package steps
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -338,8 +339,8 @@ func (n *fakeNode) answerCluster(args []string) string {
 		return fmt.Sprintf(":%d\r\n", slot)
 	case "MEET":
 		n.met = true
-		if first := n.c.fake.greeting; first != "" && len(n.c.nodes) == 1 {
-			go greet(args[1], args[2], first)
+		if len(n.c.nodes) == 1 {
+			go greet(args[1], args[2], cmp.Or(n.c.fake.greeting, busSignature))
 		}
 		return ok
 	case "SET-CONFIG-EPOCH":

@@ -114,7 +114,7 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	if err := c.tryAbilities(ctx, node, options, c.neededAbilities(p.chosen, o)); err != nil {
 		return err
 	}
-	if err := c.findPremises(ctx, probed, options, c.neededAbilities(p.chosen, o)); err != nil {
+	if err := c.findPremises(ctx, probed, options); err != nil {
 		return err
 	}
 	if ctx.Err() != nil {
@@ -140,7 +140,7 @@ func (c *candidate) neededAbilities(chosen catalogue.Catalogue, o *Options) map[
 		if c.missingCommandFor(s) != "" {
 			continue
 		}
-		for _, need := range slices.Concat(s.Needs, s.Premises()) {
+		for _, need := range s.Needs {
 			needed[need] = true
 		}
 	}

@@ -21,9 +21,7 @@ import (
 func checkedAsPremise(context.Context, target.Node) string { return "" }
 
 // findPremises notes the premises that do not hold. That of nodes.conf is found with the other abilities.
-func (c *candidate) findPremises(
-	ctx context.Context, n *probedNode, options map[string]string, needed map[string]bool,
-) error {
+func (c *candidate) findPremises(ctx context.Context, n *probedNode, options map[string]string) error {
 	if c.exists {
 		c.noteMissing(cluster.ConfigEpochs, c.epochsMissingInRunning(ctx, n))
 		return nil
@@ -35,7 +33,7 @@ func (c *candidate) findPremises(
 		c.noteMissing(cluster.RedisBus, hasNo("cluster bus of Redis", meetCommand, reply))
 		c.noteMissing("proxy", hasNo("bus that the proxy could cut", meetCommand, reply))
 		noElections = hasNo("elections", meetCommand, reply)
-	} else if needed[cluster.RedisBus] || needed["proxy"] || noEpochs != "" || noElections != "" {
+	} else if c.report.Kind != "reference" || noEpochs != "" || noElections != "" {
 		greeting, err := c.busGreeting(ctx, options)
 		if err != nil {
 			return err
@@ -104,7 +102,7 @@ func (c *candidate) epochsMissingInRunning(ctx context.Context, n *probedNode) s
 	if err != nil {
 		return ""
 	}
-	lines, _ := wire.ParseNodes(reply.Text) // scenarios check its format
+	lines, _ := wire.Lenient.Nodes(reply.Text) // scenarios check its format
 	lines = slices.DeleteFunc(lines, func(l wire.NodeLine) bool { return l.SlotCount() == 0 })
 	differs := func(l wire.NodeLine) bool { return l.ConfigEpoch != lines[0].ConfigEpoch }
 	if len(lines) < 2 || slices.ContainsFunc(lines, differs) {

@@ -20,7 +20,7 @@ import (
 type habits struct {
 	nodesConf     string   // its file, if that has a format of its own
 	without       []string // subcommands of CLUSTER
-	greeting      string   // what it sends to a node that it meets
+	greeting      string   // what it sends to a node that it meets, if not Redis's signature
 	countsNothing bool     // DBSIZE is 0
 }
 

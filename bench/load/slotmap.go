@@ -67,7 +67,7 @@ func ask(ctx context.Context, addr string) (*slotMap, error) {
 		}
 		return m, nil
 	}
-	entries, err := wire.ParseSlots(reply)
+	entries, err := wire.Lenient.Slots(reply)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", addr, err)
 	}

@@ -135,7 +135,7 @@ func (s *Server) knowsAll(ctx context.Context, addr string) error {
 	if err != nil {
 		return err
 	}
-	lines, err := wire.ParseNodes(text)
+	lines, err := wire.Lenient.Nodes(text)
 	if err != nil {
 		return err
 	}

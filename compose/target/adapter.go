@@ -143,6 +143,27 @@ func (o *Operator) Add(ctx context.Context, n Node) error {
 	return o.apply(ctx, Change{Operation: Add, To: plan.place(n), Plan: plan})
 }
 
+// NoteMoved tells the operator, which may be nil, of slots that were moved without it.
+func (o *Operator) NoteMoved(slots wire.SlotRange, to Node) {
+	if o != nil {
+		o.plan = o.plan.promoted(to.Name()).moved(slots, to.Name())
+	}
+}
+
+// NoteAdded is NoteMoved for a node that has joined.
+func (o *Operator) NoteAdded(n Node) {
+	if o != nil {
+		o.plan = slices.Concat(o.plan, NewPlan([]Node{n}, nil))
+	}
+}
+
+// NotePromoted is NoteMoved for a replica that has taken over.
+func (o *Operator) NotePromoted(replica Node) {
+	if o != nil {
+		o.plan = o.plan.promoted(replica.Name())
+	}
+}
+
 func (o *Operator) apply(ctx context.Context, c Change) error {
 	if !o.Can(c.Operation) {
 		return fmt.Errorf("the adapter cannot %s", c.Operation)

@@ -79,6 +79,18 @@ D :3 -
 	}
 }
 
+func TestOperatorFollowsChangesWithoutIt(t *testing.T) {
+	n := (&fourNodes{}).Nodes()
+	o := &Operator{plan: NewPlan(n[:3], []Part{{Slots: []wire.SlotRange{{From: 0, To: 99}}}, {}, {ReplicaOf: "A"}})}
+	o.NotePromoted(n[2])
+	o.NoteAdded(n[3])
+	o.NoteMoved(wire.SlotRange{From: 0, To: 9}, n[3])
+	const want = "A :0 - C\nB :1 -\nC :2 10-99\nD :3 0-9\n"
+	if got := strings.ReplaceAll(o.plan.lines(), "127.0.0.1:1200", ":"); got != want {
+		t.Errorf("the plan is\n%s", got)
+	}
+}
+
 func TestAdapterProgramThatDoesNotSayWhatItCan(t *testing.T) {
 	for _, command := range []string{"true", "echo form, move #", "false"} {
 		_, err := Adapted(&started{}, AdapterProgram(command)).Start(t.Context(), Topology{Nodes: 2, Parts: twoParts})

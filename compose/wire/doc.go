@@ -10,5 +10,6 @@
 //	slot.go      key slots
 //	nodes.go     CLUSTER NODES and nodes.conf
 //	topology.go  CLUSTER SLOTS and CLUSTER SHARDS
+//	reading.go   how strictly these are read
 //	info.go      INFO and CLUSTER INFO
 package wire

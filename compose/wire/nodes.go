@@ -65,12 +65,18 @@ func (n NodeLine) Owns(slot int) bool {
 
 // ParseNodes parses the reply of CLUSTER NODES, or the joined lines of CLUSTER REPLICAS. It is strict: any deviation is
 // an error that names the line.
-func ParseNodes(text string) ([]NodeLine, error) {
+func ParseNodes(text string) ([]NodeLine, error) { return Strict.Nodes(text) }
+
+// Nodes is ParseNodes with this reading.
+func (r Reading) Nodes(text string) ([]NodeLine, error) {
 	var nodes []NodeLine
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
-		node, err := parseNode(strings.TrimSuffix(line, "\n"))
+		if r == Lenient && strings.TrimSpace(line) == "" {
+			continue
+		}
+		node, err := r.parseNode(strings.TrimSuffix(line, "\n"))
 		if err != nil {
 			return nil, fmt.Errorf("line %d of CLUSTER NODES, %q: %w", number, line, err)
 		}
@@ -92,7 +98,7 @@ func ParseNodesConf(text string) (nodes []NodeLine, vars map[string]uint64, err 
 			err = parseVars(words[1:], vars)
 		default:
 			var node NodeLine
-			node, err = parseNode(line)
+			node, err = Strict.parseNode(line)
 			nodes = append(nodes, node)
 		}
 		if err != nil {
@@ -119,23 +125,26 @@ func parseVars(words []string, vars map[string]uint64) error {
 // fixedWords is the number of fields before the slots.
 const fixedWords = 8
 
-func parseNode(line string) (NodeLine, error) {
+func (r Reading) parseNode(line string) (NodeLine, error) {
 	words := strings.Split(line, " ")
+	if r == Lenient {
+		words = strings.Fields(line)
+	}
 	if len(words) < fixedWords {
 		return NodeLine{}, fmt.Errorf("%d words, at least %d expected", len(words), fixedWords)
 	}
 	n := NodeLine{ID: words[0]}
-	if !isNodeID(n.ID) {
+	if !r.IsNodeID(n.ID) {
 		return NodeLine{}, fmt.Errorf("id %q is not 40 lower-case hexadecimal digits", n.ID)
 	}
-	if err := n.parseAddress(words[1]); err != nil {
+	if err := n.parseAddress(words[1], r); err != nil {
 		return NodeLine{}, err
 	}
 	if words[2] != "noflags" {
 		n.Flags = strings.Split(words[2], ",")
 	}
 	if words[3] != "-" {
-		if n.PrimaryID = words[3]; !isNodeID(n.PrimaryID) {
+		if n.PrimaryID = words[3]; !r.IsNodeID(n.PrimaryID) {
 			return NodeLine{}, fmt.Errorf("id of the primary %q is not 40 lower-case hexadecimal digits", n.PrimaryID)
 		}
 	}
@@ -143,7 +152,7 @@ func parseNode(line string) (NodeLine, error) {
 		return NodeLine{}, err
 	}
 	for _, word := range words[fixedWords:] {
-		if err := n.parseSlots(word); err != nil {
+		if err := n.parseSlots(word, r); err != nil {
 			return NodeLine{}, err
 		}
 	}
@@ -151,7 +160,7 @@ func parseNode(line string) (NodeLine, error) {
 }
 
 // parseAddress parses ip:port@busport[,hostname[,name=value...]]. IPv6 addresses have no brackets.
-func (n *NodeLine) parseAddress(word string) error {
+func (n *NodeLine) parseAddress(word string, r Reading) error {
 	address, rest, hasAux := strings.Cut(word, ",")
 	if hasAux {
 		aux := strings.Split(rest, ",")
@@ -166,6 +175,9 @@ func (n *NodeLine) parseAddress(word string) error {
 			}
 			n.Aux[name] = value
 		}
+	}
+	if r == Lenient && !strings.Contains(address, "@") {
+		address += "@0"
 	}
 	at := strings.LastIndexByte(address, '@')
 	colon := strings.LastIndexByte(address[:max(at, 0)], ':')
@@ -203,9 +215,9 @@ func (n *NodeLine) parseNumbers(words []string) (err error) {
 }
 
 // parseSlots parses one of `5`, `10-20`, `[93->-id]`, `[77-<-id]`.
-func (n *NodeLine) parseSlots(word string) error {
+func (n *NodeLine) parseSlots(word string, r Reading) error {
 	if strings.HasPrefix(word, "[") {
-		open, err := parseOpenSlot(word)
+		open, err := r.parseOpenSlot(word)
 		n.Open = append(n.Open, open)
 		return err
 	}
@@ -221,14 +233,14 @@ func (n *NodeLine) parseSlots(word string) error {
 	if err != nil {
 		return err
 	}
-	if from > to || isRange && from == to {
+	if from > to || isRange && from == to && r == Strict {
 		return fmt.Errorf("slot range %q does not ascend", word)
 	}
 	n.Slots = append(n.Slots, SlotRange{from, to})
 	return nil
 }
 
-func parseOpenSlot(word string) (OpenSlot, error) {
+func (r Reading) parseOpenSlot(word string) (OpenSlot, error) {
 	inner, closed := strings.CutSuffix(word[1:], "]")
 	text, id, migrating := strings.Cut(inner, "->-")
 	importing := false
@@ -236,7 +248,7 @@ func parseOpenSlot(word string) (OpenSlot, error) {
 		text, id, importing = strings.Cut(inner, "-<-")
 	}
 	slot, err := parseSlot(text)
-	if err != nil || !closed || !migrating && !importing || !isNodeID(id) {
+	if err != nil || !closed || !migrating && !importing || !r.IsNodeID(id) {
 		return OpenSlot{}, fmt.Errorf("%q is neither [slot->-id] nor [slot-<-id]", word)
 	}
 	return OpenSlot{Slot: slot, Migrating: migrating, Node: id}, nil

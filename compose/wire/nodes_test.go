@@ -79,6 +79,18 @@ func TestParseNodesRefuses(t *testing.T) {
 	}
 }
 
+func TestLenientNodes(t *testing.T) {
+	nodes, err := Lenient.Nodes("node-1 h:1 myself,master - 0 0 0 connected 5-5 7 \r\n\n")
+	if err != nil || len(nodes) != 1 || nodes[0].ID != "node-1" || nodes[0].Addr != "h:1" || nodes[0].SlotCount() != 2 {
+		t.Errorf("%+v, %v", nodes, err)
+	}
+	for _, line := range []string{"a h master - 0 0 0 connected", "a h:1 master - 0 0 0 connected 7-5", "a h:1 master"} {
+		if _, err := Lenient.Nodes(line); err == nil {
+			t.Errorf("%q was accepted", line)
+		}
+	}
+}
+
 func TestParseNodesConf(t *testing.T) {
 	text := idA + " 127.0.0.1:1@10001,,tls-port=0,nodename=n,shard-id=" + idB +
 		" myself,master - 0 0 3 connected 0-10\n" +

@@ -20,13 +20,16 @@ type SlotNode struct {
 }
 
 // ParseSlots parses the reply of CLUSTER SLOTS in RESP2 or RESP3. Errors name the entry.
-func ParseSlots(v Value) ([]SlotEntry, error) {
+func ParseSlots(v Value) ([]SlotEntry, error) { return Strict.Slots(v) }
+
+// Slots is ParseSlots with this reading.
+func (r Reading) Slots(v Value) ([]SlotEntry, error) {
 	if v.Kind != Array || v.Null {
 		return nil, fmt.Errorf("CLUSTER SLOTS: an array expected, got %s", v)
 	}
 	entries := make([]SlotEntry, 0, len(v.Items))
 	for i, item := range v.Items {
-		entry, err := parseSlotEntry(item)
+		entry, err := r.parseSlotEntry(item)
 		if err != nil {
 			return nil, fmt.Errorf("%w, in entry %d of CLUSTER SLOTS: %s", err, i, item)
 		}
@@ -35,7 +38,7 @@ func ParseSlots(v Value) ([]SlotEntry, error) {
 	return entries, nil
 }
 
-func parseSlotEntry(v Value) (SlotEntry, error) {
+func (r Reading) parseSlotEntry(v Value) (SlotEntry, error) {
 	const fixedItems = 3 // first slot, last slot, primary
 	if v.Kind != Array || len(v.Items) < fixedItems {
 		return SlotEntry{}, fmt.Errorf("an array of first slot, last slot and at least one node expected")
@@ -46,7 +49,7 @@ func parseSlotEntry(v Value) (SlotEntry, error) {
 	}
 	entry := SlotEntry{From: bounds[0].From, To: bounds[0].To}
 	for _, item := range v.Items[2:] {
-		node, err := parseSlotNode(item)
+		node, err := r.parseSlotNode(item)
 		if err != nil {
 			return SlotEntry{}, err
 		}
@@ -55,20 +58,23 @@ func parseSlotEntry(v Value) (SlotEntry, error) {
 	return entry, nil
 }
 
-func parseSlotNode(v Value) (SlotNode, error) {
+func (r Reading) parseSlotNode(v Value) (SlotNode, error) {
 	const fixedItems = 3 // endpoint, port, id; metadata from 7.0 on
+	if r == Lenient && len(v.Items) == fixedItems-1 {
+		v.Items = []Value{v.Items[0], v.Items[1], {Kind: Bulk}}
+	}
 	if v.Kind != Array || len(v.Items) < fixedItems {
 		return SlotNode{}, fmt.Errorf("node %s: endpoint, port, id and metadata expected", v)
 	}
 	endpoint, id := v.Items[0], v.Items[2]
-	if !endpoint.Null && endpoint.Kind != Bulk {
+	if !endpoint.Null && !r.isString(endpoint) {
 		return SlotNode{}, fmt.Errorf("endpoint %s is neither a bulk nor null", endpoint)
 	}
 	port, isInt := v.Items[1].Int()
 	if !isInt {
 		return SlotNode{}, fmt.Errorf("port %s is not an integer", v.Items[1])
 	}
-	if id.Kind != Bulk || !isNodeID(id.Text) {
+	if !r.isString(id) || r == Strict && !isNodeID(id.Text) {
 		return SlotNode{}, fmt.Errorf("id %s is not a bulk of 40 hexadecimal digits", id)
 	}
 	node := SlotNode{Endpoint: endpoint.Text, Unknown: endpoint.Null, Port: int(port), ID: id.Text}

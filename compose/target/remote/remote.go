@@ -112,7 +112,7 @@ func (t *Target) discover(ctx context.Context) ([]wire.NodeLine, error) {
 			errs = errors.Join(errs, err)
 			continue
 		}
-		lines, err := wire.ParseNodes(reply.Text)
+		lines, err := wire.Lenient.Nodes(reply.Text)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", seed, err)
 		}
@@ -126,7 +126,7 @@ func (t *Target) discover(ctx context.Context) ([]wire.NodeLine, error) {
 func endpoints(ctx context.Context, lines []wire.NodeLine, seed string) []wire.NodeLine {
 	told := map[string]wire.SlotNode{}
 	if reply, err := target.Ask(ctx, seed, "CLUSTER", "SLOTS"); err == nil && !reply.IsError() {
-		entries, _ := wire.ParseSlots(reply) // scenarios judge an invalid reply
+		entries, _ := wire.Lenient.Slots(reply) // scenarios judge an invalid reply
 		for _, e := range entries {
 			for _, n := range e.Nodes {
 				told[n.ID] = n

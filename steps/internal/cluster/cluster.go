@@ -44,8 +44,10 @@ type Cluster struct {
 }
 
 // newCluster names the nodes of a cluster and reads their ids.
-func newCluster(ctx context.Context, started target.Cluster, s catalogue.Shape) (*Cluster, error) {
-	c := &Cluster{Cluster: started, Shape: s, Kit: secure.In(ctx)}
+func newCluster(
+	ctx context.Context, started target.Cluster, s catalogue.Shape, missing map[string]string,
+) (*Cluster, error) {
+	c := &Cluster{Cluster: started, Shape: s, Missing: missing, Kit: secure.In(ctx)}
 	if p, is := started.(*proxied); is {
 		c.Faults = p.proxy
 	}
@@ -58,7 +60,7 @@ func newCluster(ctx context.Context, started target.Cluster, s catalogue.Shape) 
 		m := &Member{Node: nodes[i], Name: name, Access: access.Of(ctx), kit: c.Kit}
 		wrong := (*verdict.Failure)(nil)
 		// a single node needs no id; a scenario checks it
-		if err := m.identify(ctx); err != nil && (s.Nodes() > 1 || !errors.As(err, &wrong)) {
+		if err := m.identify(ctx, c.Reading()); err != nil && (s.Nodes() > 1 || !errors.As(err, &wrong)) {
 			if verdict.Of(err) == reports.HarnessError && !target.IsExisting(started) { // it ended or hangs
 				c.Members = append(c.Members, m)
 				err = c.notFormed(err)
@@ -114,7 +116,7 @@ func (c *Cluster) IsConnected(ctx context.Context) error {
 	err := c.eachView(ctx, (*View).problem)
 	for _, m := range c.Members {
 		if err == nil {
-			err = m.isServing(ctx)
+			err = c.isServing(ctx, m)
 		}
 	}
 	return err

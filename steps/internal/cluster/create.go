@@ -155,11 +155,10 @@ func (p *Pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 			return nil, err
 		}
 	}
-	c, err := newCluster(ctx, started, s)
+	c, err := newCluster(ctx, started, s, p.Missing)
 	if err != nil {
 		return nil, err
 	}
-	c.Missing = p.Missing
 	var forming *Recorder
 	if p.Records {
 		forming = &Recorder{}

@@ -28,7 +28,7 @@ func adopt(ctx context.Context, started target.Cluster, s catalogue.Shape, lacks
 	byID := map[string]*Member{}
 	for _, n := range started.Nodes() {
 		m := &Member{Node: n, Name: n.Name(), Access: access.Of(ctx)}
-		if err := m.identify(ctx); err != nil {
+		if err := m.identify(ctx, c.Reading()); err != nil {
 			return nil, err
 		}
 		if m.ID == "" {

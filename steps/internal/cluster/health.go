@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
@@ -21,7 +22,7 @@ func (c *Cluster) isHealthy(ctx context.Context) error {
 		return err
 	}
 	for _, m := range c.Members {
-		if err := m.isServing(ctx); err != nil {
+		if err := c.isServing(ctx, m); err != nil {
 			return err
 		}
 	}
@@ -57,13 +58,14 @@ func (c *Cluster) hasOtherRoles(ctx context.Context, within time.Duration) bool 
 	return c.eachView(ctx, c.shapeProblem) != nil
 }
 
-// isServing returns an error if the node's cluster state or replication link is down.
-func (m *Member) isServing(ctx context.Context) error {
+// isServing returns an error if the node's cluster state or replication link is down. A node that was given its
+// topology need not have a state.
+func (c *Cluster) isServing(ctx context.Context, m *Member) error {
 	info, err := m.Info(ctx, "CLUSTER", "INFO")
-	if err != nil {
+	if err != nil && !(verdict.IsMissingCommand(err) && target.IsGiven(c.Cluster)) {
 		return err
 	}
-	if info["cluster_state"] != "ok" {
+	if err == nil && info["cluster_state"] != "ok" {
 		return fmt.Errorf("%s reports cluster_state %q", m.Name, info["cluster_state"])
 	}
 	replication, err := m.Info(ctx, "INFO", "replication")

@@ -47,7 +47,7 @@ type Member struct {
 }
 
 // identify reads the node's id. If it refuses CLUSTER MYID, the id comes from CLUSTER NODES or stays empty.
-func (m *Member) identify(ctx context.Context) error {
+func (m *Member) identify(ctx context.Context, reading wire.Reading) error {
 	m.Wording = verdict.WordingIn(ctx)
 	id, err := m.AskWithin(ctx, SetupLimit, "CLUSTER", "MYID")
 	if err != nil {
@@ -57,7 +57,7 @@ func (m *Member) identify(ctx context.Context) error {
 		m.ID = m.listedID(ctx)
 		return nil
 	}
-	if !IDPattern.MatchString(id.Text) {
+	if !reading.IsNodeID(id.Text) {
 		return &verdict.Failure{Node: m.Name,
 			Want: []string{"40 lower-case hexadecimal digits in answer to CLUSTER MYID"},
 			Got:  id.String()}
@@ -69,7 +69,7 @@ func (m *Member) identify(ctx context.Context) error {
 // listedID returns the id that the node gives itself in CLUSTER NODES, or "".
 func (m *Member) listedID(ctx context.Context) string {
 	text, _ := m.AskText(ctx, "CLUSTER", "NODES")
-	lines, _ := wire.ParseNodes(text) // whoever needs the list reports what is wrong with it
+	lines, _ := wire.Lenient.Nodes(text) // whoever needs the list reports what is wrong with it
 	for _, l := range lines {
 		if l.HasFlag("myself") {
 			return l.ID

@@ -20,6 +20,14 @@ const (
 // Has reports whether a premise holds for the cluster's server.
 func (c *Cluster) Has(premise string) bool { return c.Missing[premise] == "" }
 
+// Reading says how to read the topology commands. Only a peer of Redis has to write them exactly as Redis does.
+func (c *Cluster) Reading() wire.Reading {
+	if c.Has(RedisBus) {
+		return wire.Strict
+	}
+	return wire.Lenient
+}
+
 // flushUncounted empties a cluster whose DBSIZE does not show whether keys are left.
 func (c *Cluster) flushUncounted(ctx context.Context) error {
 	for _, m := range c.Members[:max(1, c.Shape.Primaries)] {

@@ -63,7 +63,7 @@ func adoptShared(
 	var lines []wire.NodeLine
 	for _, n := range started.Nodes() {
 		m := &Member{Node: n, Name: n.Name(), Access: access.Of(ctx)}
-		if err := m.identify(ctx); err != nil {
+		if err := m.identify(ctx, c.Reading()); err != nil {
 			return nil, err
 		}
 		if lines == nil || m.ID == "" {

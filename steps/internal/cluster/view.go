@@ -25,7 +25,7 @@ func (c *Cluster) View(ctx context.Context, m *Member) (*View, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines, err := wire.ParseNodes(text)
+	lines, err := c.Reading().Nodes(text)
 	if err != nil {
 		return nil, &verdict.Failure{Node: m.Name, Want: []string{"lines of the form CLUSTER NODES has"},
 			Got: fmt.Sprintf("%q: %v", text, err)}

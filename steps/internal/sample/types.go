@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // This file creates, changes and reads keys of every data type, in a form that does not depend on a server's encodings.
@@ -345,6 +346,9 @@ func ReadContents(from Pipeliner, keys []string) (map[string]Content, error) {
 	}
 	found := map[string]*dataType{}
 	for i, key := range keys {
+		if types[i].ErrorCode() == "MOVED" { // a replica without READONLY, which may well have the key
+			return nil, &verdict.Failure{Want: []string{"the type of " + show.Text(key)}, Got: types[i].String()}
+		}
 		found[key] = TypeNamed(types[i].Text)
 	}
 	values, err := from.Pipeline(keys, func(key string) []string {

@@ -2,6 +2,9 @@ package world
 
 import (
 	"errors"
+	"net"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -170,9 +173,19 @@ func (w *World) ClusterSlots(m *cluster.Member) ([]wire.SlotEntry, error) {
 	if err != nil {
 		return nil, err
 	}
-	entries, err := wire.ParseSlots(value)
+	entries, err := w.Cluster.Reading().Slots(value)
 	if err != nil {
 		return nil, w.Check(m.Name, false, err.Error(), "entries of the form CLUSTER SLOTS has")
+	}
+	for _, e := range entries {
+		for i, n := range e.Nodes {
+			at := slices.IndexFunc(w.Cluster.Members, func(m *cluster.Member) bool {
+				return m.Addr() == net.JoinHostPort(n.Endpoint, strconv.Itoa(n.Port))
+			})
+			if n.ID == "" && at >= 0 { // clients need no ids
+				e.Nodes[i].ID = w.Cluster.Members[at].ID
+			}
+		}
 	}
 	return entries, nil
 }

@@ -39,6 +39,7 @@ func (w *World) Operated(operation target.Operation, err error) error {
 func (w *World) requestPromotion(replica, primary *cluster.Member) error {
 	o := w.Operator(target.Promote)
 	if o == nil {
+		target.OperatorOf(w.Cluster.Cluster).NotePromoted(replica.Node)
 		return w.Gives("CLUSTER FAILOVER", replica.Name, `simple "OK"`)
 	}
 	if w.Auditor != nil {
@@ -84,6 +85,7 @@ func (w *World) Join(name string) error {
 	if o := w.Operator(target.Add); o != nil {
 		err = w.Operated(target.Add, o.Add(w.Ctx, m.Node))
 	} else {
+		target.OperatorOf(w.Cluster.Cluster).NoteAdded(m.Node)
 		err = w.NoAnswer(m, m.ExpectOK(w.Ctx, w.Cluster.Members[0].MeetArgs()...))
 	}
 	if err != nil {

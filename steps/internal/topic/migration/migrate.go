@@ -131,6 +131,7 @@ func (t *topic) moveSlots(from, to int, source, destination string) error {
 	if o := t.Operator(target.Move); o != nil {
 		return t.Operated(target.Move, o.Move(t.Ctx, wire.SlotRange{From: from, To: to}, ends[0].Node, ends[1].Node))
 	}
+	target.OperatorOf(t.Cluster.Cluster).NoteMoved(wire.SlotRange{From: from, To: to}, ends[1].Node)
 	for slot := from; slot <= to; slot++ {
 		if err := t.openSlot(slot, source, destination); err != nil {
 			return err

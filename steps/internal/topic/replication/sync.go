@@ -30,7 +30,7 @@ func (t *topic) awaitReplicasInSync() error {
 	return t.Within(world.SyncTimeouts, t.replicasAreInSync)
 }
 
-// replicasAreInSync compares the offset of every replica with its primary's.
+// replicasAreInSync compares the offset of every replica with its primary's, or the keys if there are no offsets.
 func (t *topic) replicasAreInSync() error { return t.EachReplica(t.isInSync) }
 
 func (t *topic) isInSync(replica, primary *cluster.Member) error {
@@ -41,6 +41,14 @@ func (t *topic) isInSync(replica, primary *cluster.Member) error {
 	behind, err := replica.Info(t.Ctx, "INFO", "replication")
 	if err != nil {
 		return t.NoAnswer(replica, err)
+	}
+	hasOffsets := ahead["master_repl_offset"] != "" && behind["slave_repl_offset"] != ""
+	if !hasOffsets && behind["role"] != "master" && behind["master_link_status"] != "down" {
+		held, err := t.KeysHeld([]*cluster.Member{primary, replica})
+		if err != nil {
+			return err
+		}
+		return t.CheckKeys(replica, held[replica], held[primary])
 	}
 	if t.Cluster.Shared != nil && behind["master_link_status"] == "up" &&
 		parse.Number(behind["slave_repl_offset"]) > parse.Number(ahead["master_repl_offset"]) {

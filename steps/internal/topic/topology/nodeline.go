@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
@@ -77,14 +78,22 @@ func (t *topic) suspectsNoSooner(subject string) error {
 var nodeLine = regexp.MustCompile(
 	`^[0-9a-f]{40} \S*:\d+@\d+(,\S*)* [a-z?,]+ ([0-9a-f]{40}|-) \d+ \d+ \d+ (dis)?connected( \d+(-\d+)?| \[\d+-[<>]-[0-9a-f]{40}\])*$`)
 
+// nodeLineForClients is the same as libraries read it. They split lines at \n, and take a \r for a part of the slots.
+var nodeLineForClients = regexp.MustCompile(
+	`^\S+ \S*:\d+(@\d+)?(,\S*)* [a-z?,]+ \S+ \d+ \d+ \d+ (dis)?connected( \d+(-\d+)?| \[\d+-[<>]-\S+\])* *$`)
+
 func (t *topic) linesHaveTheForm() error {
+	form := nodeLine
+	if t.Cluster.Reading() == wire.Lenient {
+		form = nodeLineForClients
+	}
 	return t.Each("every running node", func(m *cluster.Member) error {
 		text, err := m.AskText(t.Ctx, "CLUSTER", "NODES")
 		if err != nil {
 			return t.NoAnswer(m, err)
 		}
 		for _, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
-			if err := t.Check(m.Name, nodeLine.MatchString(line), line,
+			if err := t.Check(m.Name, form.MatchString(line), line,
 				"id ip:port@busport flags primary ping pong epoch link slots"); err != nil {
 				return err
 			}
