@@ -67,6 +67,9 @@ type Options struct {
 	Repeat int
 	// Retry is how often, at most, a failed scenario runs again until it passes. If it does, it is flaky.
 	Retry int
+	// Recheck is how often scenarios run whose results may vary. If one is flaky, those with races go on until three
+	// times as many runs in a row have shown no further one to be.
+	Recheck int
 	// Once disables the retries after a stall of this machine, for callers that retry themselves.
 	Once bool
 	// Shuffle runs the scenarios in a random order that depends on Seed.

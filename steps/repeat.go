@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
@@ -27,6 +28,7 @@ func mergeRuns(runs []reports.Result) reports.Result {
 		return one
 	}
 	one.Runs, one.Passed = len(runs), passed
+	one.Unpassed = slices.DeleteFunc(slices.Clone(runs), hasPassed)
 	one.Waits = mergeWaits(runs)
 	if passed > 0 && passed < len(runs) {
 		one.Reason = fmt.Sprintf("passed %d of %d times; otherwise %s: %s", passed, len(runs), one.Verdict, one.Reason)
@@ -34,6 +36,8 @@ func mergeRuns(runs []reports.Result) reports.Result {
 	}
 	return one
 }
+
+func hasPassed(r reports.Result) bool { return r.Verdict == reports.Pass }
 
 // mergeWaits lists each wait once: the slowest one, with the times of all runs.
 func mergeWaits(runs []reports.Result) []reports.Wait {
@@ -53,7 +57,7 @@ func mergeWaits(runs []reports.Result) []reports.Wait {
 	return waits
 }
 
-// runRepeatedly runs the scenarios on a target as often as requested, and then retries those that failed.
+// runRepeatedly runs the scenarios on a target as often as requested, and then retries or rechecks some.
 func runRepeatedly(
 	ctx context.Context, c *candidate, chosen catalogue.Catalogue, p *progress, o *Options,
 ) []reports.Result {
@@ -103,6 +107,18 @@ func runRepeatedly(
 		p.expect(len(failed))
 		run(failed)
 	}
+	for quiet, enough := 1, o.Recheck; quiet < enough && ctx.Err() == nil; quiet++ {
+		unsure := slices.DeleteFunc(slices.Clone(chosen),
+			func(s *catalogue.Scenario) bool { return !mayVary(s, runs[s.ID], o.Recheck) })
+		if len(unsure) == 0 {
+			break
+		}
+		before := countMixed(runs)
+		p.expect(len(unsure))
+		if run(unsure); countMixed(runs) > before {
+			quiet, enough = -1, unsteadyFactor*o.Recheck // this run does not count
+		}
+	}
 	var all []reports.Result
 	for _, s := range chosen {
 		if own := runs[s.ID]; len(own) > 0 {
@@ -118,4 +134,29 @@ func onlyFailed(runs []reports.Result) bool {
 	return len(runs) > 0 &&
 		!slices.ContainsFunc(runs,
 			func(r reports.Result) bool { return r.Verdict != reports.Fail || len(r.Steps) == 0 })
+}
+
+// unsteadyFactor lengthens the recheck of a server that has one flaky scenario, since it is likely to have rarer ones.
+const unsteadyFactor = 3
+
+// mayVary reports whether a scenario that has started may end otherwise next time: one of compat with clients whose
+// timing and choice of nodes the harness does not control, or a failure that has not been repeated enough.
+func mayVary(s *catalogue.Scenario, runs []reports.Result, enough int) bool {
+	if len(runs) == 0 || len(runs[0].Steps) == 0 || !runs[0].Verdict.Ran() {
+		return false
+	}
+	hasLibrary := slices.ContainsFunc(s.Steps,
+		func(step string) bool { return strings.Contains(step, " an application with ") })
+	hasRace := slices.Contains(s.Tags, "@"+reports.SuiteCompat) && (hasLibrary || runs[0].Writes != nil)
+	return hasRace || !hasPassed(runs[0]) && len(runs) < enough
+}
+
+// countMixed counts the scenarios that have both passed and not passed.
+func countMixed(runs map[string][]reports.Result) (count int) {
+	for _, own := range runs {
+		if slices.ContainsFunc(own, func(r reports.Result) bool { return hasPassed(r) != hasPassed(own[0]) }) {
+			count++
+		}
+	}
+	return count
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/features"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -71,5 +73,30 @@ func TestRetry(t *testing.T) {
 	always := run(t, Options{IDs: []string{"a/moved"}, Retry: 2}, "moved-without-port").Results[0]
 	if always.Verdict != reports.Fail || always.Runs != 3 || always.Passed != 0 {
 		t.Errorf("%s in %d runs", always.Verdict, always.Runs)
+	}
+}
+
+func TestRecheckRepeatsFailures(t *testing.T) {
+	for lie, unpassed := range map[string]int{"moved-without-port": 3, "first-moved-without-port": 1} {
+		for _, r := range run(t, Options{IDs: []string{"a/write/1", "a/moved/1"}, Recheck: 3}, lie).Results {
+			if r.Case == "a/write/1" && r.Runs != 0 ||
+				r.Case == "a/moved/1" && (r.Runs != 3 || len(r.Unpassed) != unpassed) {
+				t.Errorf("%s: %s has %d runs, and keeps %d", lie, r.Case, r.Runs, len(r.Unpassed))
+			}
+		}
+	}
+}
+
+// The server loses keys in its second move, so the first run passes.
+func TestRecheckFindsARace(t *testing.T) {
+	server := &smallServer{operations: []target.Operation{target.Form, target.Move}, refuse: unknownCommand,
+		losesKeys: func(move int32) bool { return move == 2 }}
+	report, err := Run(t.Context(), Options{Targets: []target.Target{target.Adapted(server, server)},
+		Features: features.FS, IDs: []string{"clients/moved/5"}, Recheck: 2, Once: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if x := report.Results[0]; x.Verdict != reports.Flaky || x.Passed != 1+unsteadyFactor*2 || len(x.Unpassed) != 1 {
+		t.Errorf("%s: %s", x.Verdict, x.Reason)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // Judge applies the declaration to one result. It does not need the other results, so it also works during a run.
 //
 //	a deviation that fails                    deviation
-//	a deviation that passes, or has expired   stale
+//	a deviation that passes, or has expired   stale; one that fails sometimes may pass
 //	an unsupported feature whose case fails   unsupported
 //
 // Nothing excuses a case that could not be tested, because it did not run or the harness failed.
@@ -39,22 +39,53 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 	if at < 0 {
 		return
 	}
-	d := &f.Deviations[at]
+	f.Deviations[at].judge(x, today)
+}
+
+func (d *Deviation) judge(x *reports.Result, today time.Time) {
 	switch {
+	case x.Verdict == reports.Pass && d.Sometimes:
+		declare(x, &d.Entry, reports.Pass, today)
 	case x.Verdict == reports.Pass:
 		x.Declared = d.declared()
 		x.Declared.Stale = "it passes; the entry can go"
-	case x.Verdict == reports.Fail && d.Says != "" && !strings.Contains(x.Reason, d.Says):
-		x.Declared = d.declared()
-		x.Declared.Stale = fmt.Sprintf("it fails in another way: its message does not contain %q", d.Says)
-	case x.Verdict == reports.Fail && d.Pin.difference(pinOf(x)) != "":
-		x.Declared = d.declared()
-		x.Declared.Stale = "it fails in another way: " + d.Pin.difference(pinOf(x))
-	case x.Verdict == reports.Fail:
+	case x.Verdict == reports.Fail || d.Sometimes && failsSometimes(x):
+		if other := d.otherWay(x); other != "" {
+			x.Declared = d.declared()
+			x.Declared.Stale = "it fails in another way: " + other
+			return
+		}
 		declare(x, &d.Entry, reports.Deviation, today)
 	case x.Verdict == reports.Flaky:
 		x.Declared = d.declared() // declared, but still undecided
 	}
+}
+
+// otherWay says how a failure of any run differs from the declared one, or returns "".
+func (d *Deviation) otherWay(x *reports.Result) string {
+	for _, run := range failedRuns(x) {
+		if !strings.Contains(run.Reason, d.Says) {
+			return fmt.Sprintf("its message does not contain %q", d.Says)
+		}
+		if difference := d.Pin.difference(pinOf(&run)); difference != "" {
+			return difference
+		}
+	}
+	return ""
+}
+
+// failedRuns returns the runs in which a scenario has failed, of one that has not passed.
+func failedRuns(x *reports.Result) []reports.Result {
+	if len(x.Unpassed) == 0 {
+		return []reports.Result{*x}
+	}
+	return slices.DeleteFunc(slices.Clone(x.Unpassed),
+		func(run reports.Result) bool { return run.Verdict != reports.Fail })
+}
+
+// failsSometimes reports whether a scenario has passed in some runs, and failed in all others.
+func failsSometimes(x *reports.Result) bool {
+	return x.Verdict == reports.Flaky && len(failedRuns(x)) == len(x.Unpassed)
 }
 
 // declare replaces a failure by the verdict of the entry that declares it, unless the entry has expired.
@@ -133,7 +164,7 @@ func (f *File) Apply(r *reports.Report, all []reports.Case, today time.Time) {
 	}
 	if several := count(r.Targets, func(t reports.Target) bool { return t.Joined }) > 1; several && f.Target == "" {
 		for _, x := range r.Results {
-			if x.Declared != nil && x.Verdict == reports.Pass {
+			if x.IsStale() && x.Verdict == reports.Pass {
 				x.Declared.Stale += ", or limit the file to one target with the line target: NAME"
 			}
 		}

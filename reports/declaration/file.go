@@ -64,6 +64,8 @@ type Deviation struct {
 	Says string
 	// Pin restricts the entry to one way of failing.
 	Pin Pin
+	// Sometimes says that the scenario may also pass.
+	Sometimes bool
 }
 
 // Feature is something that the target lacks: an area of the catalogue, an ability (@needs:) or a command (@cmd:).
@@ -82,7 +84,7 @@ func (f *Feature) String() string { return f.Kind + " " + f.Name }
 // The valid keys.
 var (
 	topKeys       = []string{"target", "deviations", "unsupported"}
-	deviationKeys = append([]string{"id", "reason", "link", "expires", "says"}, pinKeys...)
+	deviationKeys = append([]string{"id", "reason", "link", "expires", "says", "sometimes"}, pinKeys...)
 	featureKinds  = []string{"area", "ability", "command"}
 	featureKeys   = append([]string{"reason", "link", "expires"}, featureKinds...)
 )
@@ -249,6 +251,13 @@ func (r *reader) deviation(n *yaml.Node) Deviation {
 		if value := fields[pinKeys[i]]; value != nil {
 			*into = r.text(value, pinKeys[i])
 		}
+	}
+	if value := fields["sometimes"]; value != nil && value.Decode(&d.Sometimes) != nil {
+		r.errorIn(value, "sometimes must be true or false")
+	}
+	if d.Sometimes && d.Says == "" && d.Pin == (Pin{}) {
+		r.errorIn(n, "the deviation would accept any result: with sometimes, it needs says or one of %s",
+			strings.Join(pinKeys, ", "))
 	}
 	if d.ID == "" && fields != nil {
 		r.errorIn(n, "the deviation has no id: give the full id of one scenario, as `clusterspec list` shows it")

@@ -78,21 +78,31 @@ func pinOf(x *reports.Result) Pin {
 	return p
 }
 
-// pinOf returns what the failures of a scenario on the file's targets have in common.
-func (f *File) pinOf(id string, r *reports.Report) Pin {
-	var pins []Pin
+// pinsOf describes the failures of a scenario on the file's targets.
+func (f *File) pinsOf(id string, r *reports.Report) (pins []Pin) {
 	for _, x := range r.Results {
 		isOwn := x.Verdict == reports.Deviation && x.Declared != nil && !x.Declared.OfRelease
-		if x.Case == id && (x.Verdict == reports.Fail || isOwn) && f.Concerns(targetOf(r, x)) {
-			pins = append(pins, pinOf(&x))
+		if x.Case == id && (x.Verdict == reports.Fail || isOwn || failsSometimes(&x)) && f.Concerns(targetOf(r, x)) {
+			for _, run := range failedRuns(&x) {
+				pins = append(pins, pinOf(&run))
+			}
 		}
 	}
+	return pins
+}
+
+// commonPin returns what pins have in common. If that is nothing, a scenario that may pass would be free to do
+// anything, so it gets the first.
+func commonPin(pins []Pin, mayPass bool) Pin {
 	if len(pins) == 0 {
 		return Pin{}
 	}
 	common := pins[0]
 	for _, p := range pins[1:] {
 		common = common.common(p)
+	}
+	if mayPass && common == (Pin{}) {
+		return pins[0]
 	}
 	return common
 }
@@ -127,6 +137,7 @@ var masks = []struct {
 	{regexp.MustCompile(`(\b(read|write|dial) tcp\S* \S+ )?(i/o timeout|context deadline exceeded)`), "<timeout>"},
 	{regexp.MustCompile(`"([^"\\]|\\[^n])*\\n([^"\\]|\\.)+"`), "<lines>"}, // INFO, CLUSTER NODES
 	{regexp.MustCompile(`"([^"\\]|\\[^x])*\\x([^"\\]|\\.)+"`), "<bytes>"},
+	{regexp.MustCompile(`\{?\bkey:\d+[^\s",;]*`), "key:<n>"}, // with or without a hash tag
 	{regexp.MustCompile(`(^|[\s"'(=])([A-Z]:)?([/\\]+[\w.@~-]+){2,}`), "$1<path>"},
 	{regexp.MustCompile(`(\b\d+(\.\d+){3}|\[[0-9a-f:]+\]|\blocalhost):\d+(@\d+)?`), "<address>"},
 	{regexp.MustCompile(`\b\d+(\.\d+){3}\b`), "<host>"},

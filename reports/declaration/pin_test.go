@@ -21,6 +21,7 @@ func TestPinsHold(t *testing.T) {
 		expected, got, expectedLater, gotLater string
 		same                                   bool
 	}{
+		{"a write", "no set key:1:{}, but TRYAGAIN", "a write", "no set {key:22}:tagged, but TRYAGAIN", true},
 		{moved, `error "ASK 866 127.0.0.1:7001"`, movedLater, `error "ASK 866 127.0.0.1:31002"`, true},
 		{moved, `error "ASK 866 127.0.0.1:7001"`, movedLater, `error "WRONG 866 127.0.0.1:31002"`, false},
 		{moved, `error "ASK 866 127.0.0.1:7001"`, movedLater, `error "ASK 867 127.0.0.1:31002"`, false},

@@ -23,7 +23,7 @@ const Todo = "TODO: why"
 type Update struct {
 	// Added and Removed name entries as the file does: ids, "ability kill".
 	Added, Removed []string
-	// Changed are the ids of entries that now pin another way of failing.
+	// Changed are the ids of entries that now pin another way of failing, or fail only sometimes.
 	Changed []string
 	// Text is the whole new file.
 	Text []byte
@@ -44,6 +44,7 @@ func (f *File) Update(r *reports.Report) (*Update, error) {
 	t := text{lines: strings.SplitAfter(f.head+string(f.text), "\n"), end: lineEnd(f.text)}
 	f.remove(&t, u, r)
 	f.renewPins(&t, u, r)
+	f.markSometimes(&t, u, r)
 	if err := f.add(&t, u, r); err != nil {
 		return nil, fmt.Errorf("updating the declaration: %s: %w", f.Name, err)
 	}
@@ -164,7 +165,7 @@ func (f *File) remove(t *text, u *Update, r *reports.Report) {
 		}
 	}
 	for i, d := range f.Deviations {
-		if goes(d.ID, f.passes(d.ID, r)) {
+		if goes(d.ID, !d.Sometimes && f.passes(d.ID, r)) {
 			take("deviations", i, d.ID)
 		}
 	}
@@ -175,11 +176,16 @@ func (f *File) remove(t *text, u *Update, r *reports.Report) {
 	}
 }
 
-// renewPins rewrites the keys of pins that no longer fit. Keys that somebody has removed do not come back.
+// renewPins rewrites the keys of pins that no longer fit. Keys that somebody has removed do not come back. A
+// scenario that fails only sometimes may still fail in the old way, so its pin keeps what both ways have in common.
 func (f *File) renewPins(t *text, u *Update, r *reports.Report) {
 	_, list := f.value("deviations")
 	for i, d := range f.Deviations {
-		now, entry := f.pinOf(d.ID, r), list.Content[i]
+		pins := f.pinsOf(d.ID, r)
+		if d.Sometimes {
+			pins = append(pins, d.Pin)
+		}
+		now, entry := commonPin(pins, d.Sometimes), list.Content[i]
 		if now == (Pin{}) || d.Pin.difference(now) == "" || entry.Style&yaml.FlowStyle != 0 {
 			continue
 		}
@@ -202,6 +208,29 @@ func (f *File) renewPins(t *text, u *Update, r *reports.Report) {
 			}
 		}
 		u.Changed = append(u.Changed, d.ID)
+	}
+}
+
+// sometimesLine is the line of an entry whose scenario has both passed and failed.
+const sometimesLine = "sometimes: true"
+
+// markSometimes adds sometimesLine to pinned entries whose scenarios have turned out to need it.
+func (f *File) markSometimes(t *text, u *Update, r *reports.Report) {
+	_, list := f.value("deviations")
+	for i, d := range f.Deviations {
+		entry := list.Content[i]
+		isSaid := slices.ContainsFunc(entry.Content, func(n *yaml.Node) bool { return n.Value == "sometimes" })
+		isMixed := func(x reports.Result) bool {
+			return x.Case == d.ID && failsSometimes(&x) && f.Concerns(targetOf(r, x))
+		}
+		if isSaid || d.Pin == (Pin{}) || entry.Style&yaml.FlowStyle != 0 || !slices.ContainsFunc(r.Results, isMixed) {
+			continue
+		}
+		_, last := f.extent(t, list, i)
+		t.put(last, strings.Repeat(" ", entry.Column-1)+sometimesLine+"\n")
+		if !slices.Contains(u.Changed, d.ID) {
+			u.Changed = append(u.Changed, d.ID)
+		}
 	}
 }
 
@@ -231,7 +260,9 @@ func (f *File) add(t *text, u *Update, r *reports.Report) error {
 	var deviations, features []newEntry
 	for _, x := range r.Results {
 		target := targetOf(r, x)
-		if x.Verdict != reports.Fail && x.Verdict != reports.Unsupported || x.Declared != nil || !f.Concerns(target) {
+		sometimes := failsSometimes(&x)
+		isDeclarable := x.Verdict == reports.Fail || x.Verdict == reports.Unsupported || sometimes
+		if !isDeclarable || x.Declared != nil || !f.Concerns(target) {
 			continue
 		}
 		if command := (reports.Lack{Name: x.WaitsFor()}).Word(); command != "" {
@@ -248,7 +279,8 @@ func (f *File) add(t *text, u *Update, r *reports.Report) error {
 			}
 		} else if !slices.Contains(u.Added, x.Case) {
 			u.Added = append(u.Added, x.Case)
-			deviations = append(deviations, newEntry{name: "id: " + x.Case, seen: x.Reason, pin: f.pinOf(x.Case, r)})
+			deviations = append(deviations, newEntry{name: "id: " + x.Case, seen: x.Reason, sometimes: sometimes,
+				pin: commonPin(f.pinsOf(x.Case, r), sometimes)})
 		}
 	}
 	return errors.Join(f.addTo(t, "deviations", deviations), f.addTo(t, "unsupported", features))
@@ -288,6 +320,8 @@ type newEntry struct {
 	name string // its first line
 	seen string // the message, for a comment
 	pin  Pin
+
+	sometimes bool
 }
 
 // addTo appends entries to a list, and creates the list if necessary.
@@ -299,6 +333,9 @@ func (f *File) addTo(t *text, key string, entries []newEntry) error {
 		var b strings.Builder
 		for _, e := range entries {
 			fmt.Fprintf(&b, "%s- %s\n%s  reason: %q\n%s  # %s\n", in, e.name, in, Todo, in, oneLine(e.seen))
+			if e.sometimes {
+				fmt.Fprintf(&b, "%s  %s\n", in, sometimesLine)
+			}
 			for _, line := range e.pin.lines() {
 				fmt.Fprintf(&b, "%s  %s\n", in, line)
 			}

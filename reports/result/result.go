@@ -18,6 +18,8 @@ type Result struct {
 	// Runs is the number of runs if there were several, and Passed how many of them passed.
 	Runs   int `json:"runs,omitempty"`
 	Passed int `json:"passed,omitempty"`
+	// Unpassed are the results of those runs that did not pass. They are not stored.
+	Unpassed []Result `json:"-"`
 	// Stalled is how often the case failed while the harness's own machine was stalled, and was repeated for that
 	// reason.
 	Stalled int `json:"stalled,omitempty"`

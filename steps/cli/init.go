@@ -48,6 +48,8 @@ func Init(version string) *cobra.Command {
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0,
 		"cluster-node-timeout in milliseconds (default: as for 'clusterspec run')")
 	flags.IntVar(&f.parallel, "parallel", 2, "number of scenarios to run in parallel")
+	flags.IntVar(&f.recheck, "repeat", 4, "run scenarios that fail or have races at least this many times, to find "+
+		"those that fail only sometimes (with --client: 1)")
 	return cmd
 }
 
@@ -62,6 +64,12 @@ func (f *runFlags) init(cmd *cobra.Command) error {
 	}
 	if len(f.clients) > 0 && !cmd.Flags().Changed("parallel") {
 		f.parallel = 0 // its scenarios wait for up to a minute
+	}
+	if len(f.clients) > 0 && !cmd.Flags().Changed("repeat") {
+		f.recheck = 1
+	}
+	if f.recheck < 1 {
+		return &steps.UsageError{Reason: "--repeat must be at least 1"}
 	}
 	if _, err := os.Stat(file); err == nil {
 		return &steps.UsageError{Reason: fmt.Sprintf(
@@ -94,6 +102,7 @@ const firstScenario = "basics/ping/1"
 func (f *runFlags) passesFirstScenario(cmd *cobra.Command) bool {
 	first, silent := *f, &cobra.Command{}
 	first.ids, first.part, first.known, first.noReport, first.quiet = []string{firstScenario}, "", known{}, true, true
+	first.recheck = 0
 	silent.SetOut(io.Discard)
 	silent.SetContext(cmd.Context())
 	return run(silent, &first) == nil

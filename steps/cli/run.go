@@ -37,6 +37,7 @@ type runFlags struct {
 	known                    known
 	connect                  access.Flags
 	whole                    bool // for init: all levels
+	recheck                  int  // for init
 	isInit                   bool
 	defects                  *reports.DefectTable
 	fromFile                 []string // flags that a settings file has set

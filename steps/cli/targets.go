@@ -88,7 +88,7 @@ func (f *runFlags) options(on namedTargets) steps.Options {
 	options.OwnKeys = f.ownKeys
 	options.NodeTimeout = time.Duration(f.nodeTimeoutMillis) * time.Millisecond
 	options.Repeat, options.Profile = f.repeat, f.profile
-	options.Retry, options.Patience = f.retry, f.patience
+	options.Retry, options.Recheck, options.Patience = f.retry, f.recheck, f.patience
 	options.Parallel, options.Shuffle, options.Seed = f.parallel, f.shuffle, f.seed
 	options.Suite, options.Command = f.suite, access.HideArgs(os.Args)
 	return options
