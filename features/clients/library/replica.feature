@@ -11,14 +11,14 @@ Feature: A library reads from replicas
 
   Rule: A replica answers reads on a connection that has sent READONLY
 
-    @id:library/replica/1 @must
+    @id:library/replica/1 @must @cmd:readonly
     Scenario: Reads reach the replica
       When the library sends "GET auk" 30 times
       Then the call succeeds
       And the library has sent READONLY before each read from a replica
       And node A1 has answered a read of the library
 
-    @id:library/replica/2 @must
+    @id:library/replica/2 @must @cmd:readonly
     Scenario: A new connection to a replica gets READONLY again
       Given the library sends "GET auk" 30 times
       And node A1 has answered a read of the library
@@ -27,7 +27,7 @@ Feature: A library reads from replicas
       Then the call succeeds
       And the library has sent READONLY before each read from a replica
 
-    @id:library/replica/3 @should
+    @id:library/replica/3 @should @cmd:readonly
     Scenario: Writes go to the primary at once
       When the library sends "INCR {auk}count" 10 times
       Then the call succeeds
@@ -38,7 +38,7 @@ Feature: A library reads from replicas
     Background:
       Given the library sends "GET auk" 30 times
 
-    @id:library/replica/4 @must @needs:kill
+    @id:library/replica/4 @must @needs:kill @cmd:readonly
     Scenario: The replica is killed
       When node A1 is killed
       And within 20 node timeouts every running node marks node A1 as "fail"
@@ -46,7 +46,7 @@ Feature: A library reads from replicas
       Then the outcome is noted as "recovery when a replica is killed"
       And the call succeeds
 
-    @id:library/replica/5 @may
+    @id:library/replica/5 @may @cmd:readonly
     Scenario: The replica is loading
       When node A1 refuses key "auk" with "LOADING Redis is loading the dataset in memory"
       And the library sends "GET auk" 10 times
