@@ -29,9 +29,13 @@ Feature: What clients see of planned changes
       Given a cluster of 3 primaries
       And key "hello" holds "1" and expires in 1000 seconds
       And key "{hello}2" holds "2"
+      And key "{hello}3" holds "3" and expires in 1000 seconds
+      And key "{hello}4" holds "4"
       When slots 866-866 are moved from node A to node B
       Then "TTL hello" sent to node B gives integer from 800 to 1001
       And "TTL {hello}2" sent to node B gives integer -1
+      And "TTL {hello}3" sent to node B gives integer from 800 to 1001
+      And "TTL {hello}4" sent to node B gives integer -1
 
     @id:clients/moved/4 @must
     Scenario: A key that is deleted at the new owner does not return when the slot moves back
@@ -47,8 +51,9 @@ Feature: What clients see of planned changes
     @id:clients/moved/5 @must
     Scenario: No acknowledged write is lost while slots move
       Given a cluster of 3 primaries
-      And a cluster client writes 300 keys of slots 0-19
-      And 4 clients write to and read from those slots without pause
+      And a cluster client writes 200 keys of slots 0-19
+      And 8 clients read and overwrite those keys without pause
+      And within 5 node timeouts every key is written again
       When slots 0-19 are moved from node A to node B
       Then within 5 node timeouts every key is written again
       When the clients stop
@@ -66,10 +71,50 @@ Feature: What clients see of planned changes
 
     @id:clients/moved/7 @must @since:7.0 @cmd:ssubscribe
     Scenario: Subscribers of a shard channel are unsubscribed when its slot has moved
+      Given a cluster of 3 primaries with 1 replica each
+      And a client subscribes to shard channel "hello" on node A
+      And a client subscribes to shard channel "hello" on node A
+      And a client subscribes to shard channel "hello" on node A1
+      When slots 866-866 are moved from node A to node B
+      Then within 3 node timeouts all subscribers are unsubscribed from shard channel "hello"
+
+    @id:clients/moved/8 @must @since:7.0 @cmd:ssubscribe @cmd:spublish
+    Scenario: Subscribers of a shard channel stay subscribed when another slot has moved
       Given a cluster of 3 primaries
       And a client subscribes to shard channel "hello" on node A
+      When slots 867-867 are moved from node A to node B
+      And a client sends "SPUBLISH hello message" to node A
+      Then within 2 node timeouts the subscriber receives "message" on channel "hello"
+
+    @id:clients/moved/9 @must
+    Scenario: Clients that follow ASK and TRYAGAIN find every key while a large slot moves
+      Given a cluster of 3 primaries
+      And a cluster client writes 400 keys tagged "hello"
+      And 8 clients read and overwrite those keys without pause
+      And within 10 node timeouts every key is written again
       When slots 866-866 are moved from node A to node B
-      Then within 3 node timeouts the subscriber is unsubscribed from shard channel "hello"
+      And the clients stop
+      Then no acknowledged write is lost
+      And no client read an older value than one it had seen acknowledged
+
+    @id:clients/moved/10 @must @cmd:multi @cmd:exec
+    Scenario: A transaction that began before its slot moved writes nothing on the old owner
+      Given a cluster of 3 primaries
+      When another client sends to node A:
+        | command     | reply           |
+        | MULTI       | simple "OK"     |
+        | SET hello 1 | simple "QUEUED" |
+      And slots 866-866 are moved from node A to node B
+      And another client sends "EXEC" to node A
+      Then the key count of node A is 0
+
+    @id:clients/moved/11 @must
+    Scenario: The last slot moves like any other
+      Given a cluster of 3 primaries
+      And a cluster client writes 3 keys of slots 16383-16383
+      When slots 16383-16383 are moved from node C to node A
+      Then within 5 node timeouts every node assigns slots 0-5460 and 16383 to A, 5461-10922 to B, 10923-16382 to C
+      And a cluster client reads every one of the keys back
 
   Rule: After a promotion, the old primary sends clients to the new one, which has every write
 
@@ -95,10 +140,13 @@ Feature: What clients see of planned changes
     @id:clients/promoted/3 @must
     Scenario: No acknowledged write is lost in a promotion
       Given a cluster of 3 primaries with 1 replica each
-      And a cluster client writes 100 keys of slots 0-99
+      And a cluster client writes 120 keys
       And every replica is in sync
-      And 3 clients write to and read from those slots, and try again while one is not served
+      And 12 clients read and overwrite those keys and retry after any error
+      And within 5 node timeouts every key is written again
       When node A1 is promoted
+      And node B1 is promoted
+      And node C1 is promoted
       Then within 5 node timeouts every key is written again
       When the clients stop
       Then no acknowledged write is lost
@@ -118,7 +166,8 @@ Feature: What clients see of planned changes
     Scenario: No acknowledged write is lost while a node joins and gets slots
       Given a cluster of 3 primaries and 1 new node
       And a cluster client writes 100 keys of slots 0-4
-      And 3 clients write to and read from those slots without pause
+      And 3 clients read and overwrite those keys without pause
+      And within 5 node timeouts every key is written again
       When node D joins the cluster
       And slots 0-4 are moved from node A to node D
       Then within 5 node timeouts every key is written again

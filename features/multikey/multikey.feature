@@ -24,6 +24,19 @@ Feature: Commands with several keys
       When a client sends "MGET {foo}a {foo}b" to node A
       Then the reply is error "MOVED 12182 <C.addr>"
 
+    @id:multikey/tags/3 @must @compat
+    Scenario Outline: <command> gets MOVED, because its keys are in one slot of another node
+      When a client sends "<command>" to node A
+      Then the reply is error "MOVED 12182 <C.addr>"
+
+      Examples:
+        | command                |
+        | MSET {foo}a 1 {foo}b 2 |
+        | DEL {foo}a {foo}b      |
+        | TOUCH {foo}a {foo}b    |
+        | RENAME {foo}a {foo}b   |
+        | COPY {foo}a {foo}b     |
+
   Rule: A command with keys of different slots gets CROSSSLOT, even if one node owns all of them
 
     @id:multikey/crossslot/1 @must @compat

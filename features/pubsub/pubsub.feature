@@ -95,6 +95,19 @@ Feature: Publish and subscribe
       And "PUBLISH nothing hello" sent to node A gives integer 1
       And "PUBLISH sports hello" sent to node A gives integer 0
 
+    @id:pubsub/cluster/21 @must @compat @cmd:publish @cmd:subscribe @cmd:multi
+    Scenario: A long message, and one from a transaction, reach a subscriber on another node
+      Given a cluster of 3 primaries
+      When a client subscribes to channel "news" on node B
+      And a client sends "PUBLISH news <70000.letters>" to node A
+      Then within 2 node timeouts the subscriber receives "<70000.letters>" on channel "news"
+      When a client sends to node A:
+        | command           | reply           |
+        | MULTI             | simple "OK"     |
+        | PUBLISH news last | simple "QUEUED" |
+        | EXEC              | array of 1      |
+      Then within 2 node timeouts the subscriber receives "last" on channel "news"
+
     @id:pubsub/cluster/5 @must @cmd:publish @cmd:multi @cmd:eval
     Scenario: Transactions and scripts publish to all nodes
       Given a cluster of 3 primaries with 1 replica each

@@ -28,6 +28,12 @@ type ClusterClient struct {
 	Database int
 	// Numbers of MOVED, ASK and TRYAGAIN replies.
 	Moved, Ask, TryAgain int
+	// Careful makes it an error if the node that ASK has named answers MOVED. In Traffic, such a client reads each key
+	// before it overwrites it, so that no lost write goes unseen.
+	Careful bool
+	// ReadsPairs makes Get also ask for the key of the last call, if the two are in one slot.
+	ReadsPairs bool
+	lastRead   string
 }
 
 // NewClusterClient returns a client that knows only one address. trace gets its exchanges, and may be nil.
@@ -54,6 +60,8 @@ func (c *ClusterClient) Do(key string, args ...string) (wire.Value, error) {
 		}
 		next := strings.Fields(value.Text)
 		switch code := value.ErrorCode(); {
+		case code == "MOVED" && asking && c.Careful:
+			return value, fmt.Errorf("%s was answered by %s after ASK and ASKING", show.Command(args), value)
 		case code == "MOVED" && len(next) == 3:
 			c.Moved++
 			c.route.Set(wire.SlotRange{From: slot, To: slot}, next[2])
@@ -96,9 +104,17 @@ func (c BatchClient) setAll(keys []string, value string) error {
 
 // Get implements KeyValueClient.
 func (c *ClusterClient) Get(key string) (string, error) {
-	reply, err := c.Do(key, "GET", key)
+	request := []string{"GET", key}
+	if c.ReadsPairs && c.lastRead != "" && c.lastRead != key && wire.SlotOf(c.lastRead) == wire.SlotOf(key) {
+		request = []string{"MGET", key, c.lastRead}
+	}
+	c.lastRead = key
+	reply, err := c.Do(key, request...)
 	if err == nil && reply.IsError() {
-		err = fmt.Errorf("GET %s was answered by %s", key, reply)
+		err = fmt.Errorf("%s %s was answered by %s", request[0], key, reply)
+	}
+	if len(reply.Items) > 0 {
+		reply = reply.Items[0]
 	}
 	return reply.Text, err
 }

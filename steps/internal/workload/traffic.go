@@ -128,6 +128,11 @@ func (w *worker) turn(n int64) error {
 	}
 	own := (w.Number + int(n)*len(w.t.Clients)) % len(w.t.Keys)
 	own -= (own - w.Number) % len(w.t.Clients) // the nearest key that this client writes
+	if c, is := w.Client.(*ClusterClient); is && c.Careful {
+		if err := w.read(own); err != nil {
+			return err
+		}
+	}
 	if err := w.write(own, n); err != nil {
 		return err
 	}

@@ -24,6 +24,8 @@ func (t *topic) backgroundClientActions() []step.Sentence {
 		step.Define(`(\d+) clients write to and read from (\d+) keys, and retry after any error`,
 			t.startPersistentClients).
 			Formerly(`(\d+) clients write to and read from (\d+) keys whatever happens`),
+		step.Define(`(\d+) clients read and overwrite those keys (without pause|and retry after any error)`,
+			t.startCarefulClients).Sends("MGET k0"),
 		step.Define(`the clients stop`, t.stopClients),
 	}
 }
@@ -51,6 +53,18 @@ func (t *topic) startPersistentClients(count, keys int) error {
 
 func (t *topic) startClients(count int, p workload.RetryPolicy) error {
 	return t.startTraffic(count, p, func(c *workload.ClusterClient) workload.KeyValueClient { return c })
+}
+
+func (t *topic) startCarefulClients(count int, how string) error {
+	p := workload.RetryAlways
+	if how == "without pause" {
+		p = workload.RetryNever
+	}
+	pairs := false // only every other client, since those mostly wait after TRYAGAIN while their slot moves
+	return t.startTraffic(count, p, func(c *workload.ClusterClient) workload.KeyValueClient {
+		c.Careful, c.ReadsPairs, pairs = true, pairs, !pairs
+		return c
+	})
 }
 
 func (t *topic) startPipelines(count int) error {
