@@ -28,6 +28,13 @@
       because: Only the gossip of another primary made a node count who considers a node failed
       source: https://github.com/redis/redis/pull/12824
       fault: Redis before 7.2.5 never marks the only replica of a single primary as failed
+    - &hasty
+      ids: [failure/detection/13]
+      because: >-
+        A primary counts the primaries with slots only two seconds after its start, and takes one report for a majority
+        until then
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: With a node timeout below two seconds, a restarted primary of Redis or Valkey can declare a node failed alone
     - &slotless
       ids: [failure/detection/7]
       because: The opinion of a primary without slots counts, although the majority is that of the primaries with slots
@@ -255,6 +262,7 @@
   verified: true
   checked: redis-server 7.0.15
   differs:
+    - *hasty
     - &unsized
       ids: [distribution/replicas/7]
       because: The command creates or extends the key, but is not replicated if every operation overflows
@@ -302,6 +310,7 @@
   verified: true
   checked: redis-server 7.2.6
   differs:
+    - *hasty
     - &unlocked
       ids: [setup/nodesconf/16]
       because: Each save replaces nodes.conf by a new file, and the lock stays on the old one
@@ -382,6 +391,7 @@
   verified: true
   checked: redis-server 7.4.1
   differs:
+    - *hasty
     - &unloaded
       ids: [multikey/scripts/25]
       because: A script that EVAL had run before SCRIPT LOAD is still removed to make room for others
@@ -435,6 +445,7 @@
   verified: true
   checked: redis-server 8.0.2
   differs:
+    - *hasty
     - *unloaded
     - *unlocked
     - *wordless
@@ -473,6 +484,7 @@
   verified: true
   checked: a candidate of redis-server 8.8
   differs:
+    - *hasty
     - *unloaded
     - *unlocked
     - *wordless
@@ -528,6 +540,7 @@
   verified: true
   checked: valkey-server 7.2.13
   differs:
+    - *hasty
     - *unlocked
     - *wordless
     - *unsized
@@ -556,6 +569,7 @@
   verified: true
   checked: valkey-server 8.0.9
   differs:
+    - *hasty
     - *unlocked
     - *wordless
     - *unsized
@@ -618,6 +632,7 @@
   verified: true
   checked: valkey-server 8.1.7
   differs:
+    - *hasty
     - *unlocked
     - *unsized
     - *torn

@@ -90,6 +90,19 @@ Feature: Failure detection
       Then within 5 node timeouts nodes A, A2 mark node A1 as "fail"
       And nodes A, A2 report cluster_state "ok"
 
+  Rule: A primary needs a majority from its start
+
+    @id:failure/detection/13 @must @needs:kill @needs:restart @needs:proxy
+    Scenario: A primary that has just restarted does not declare a node failed that only a minority suspects
+      A primary waits two seconds before it serves. With a shorter node timeout, it can suspect a node meanwhile.
+
+      Given a cluster of 5 primaries
+      When all frames from node B to nodes A, C are lost
+      And node A is killed
+      And node A is restarted
+      Then within 3 node timeouts nodes A, C mark node B as "fail?"
+      And for 2 node timeouts nodes D, E do not flag node B as "fail"
+
   Rule: Primaries without slots do not count
 
     @id:failure/detection/7 @must @core @needs:kill

@@ -2905,10 +2905,18 @@ func (m *Machine) majority() int {
 }
 
 func (m *Machine) twinMajority() int {
-	if m.defects.Has(defect.HalfIsMajority) {
-		return (m.size + 1) / 2
+	size := m.size
+	if size == 0 { // a primary that has just started has not counted them yet
+		for _, p := range m.peers {
+			if p.votes() {
+				size++
+			}
+		}
 	}
-	return m.size/2 + 1
+	if m.defects.Has(defect.HalfIsMajority) {
+		return (size + 1) / 2
+	}
+	return size/2 + 1
 }
 
 func (m *Machine) mayReplacePrimary(agreed bool) bool {

@@ -22,7 +22,15 @@ func (m protocol) Size() int { return m.size }
 
 // majority is the number of primaries with slots that must agree.
 func (m protocol) majority() int {
-	return m.size/2 + 1
+	size := m.size
+	if size == 0 { // a primary that has just started has not counted them yet
+		for _, p := range m.peers {
+			if p.votes() {
+				size++
+			}
+		}
+	}
+	return size/2 + 1
 }
 
 // updateState computes the state of the cluster (clusterUpdateState).

@@ -123,6 +123,9 @@ func (h *History) elections() []frame {
 	})
 }
 
+// starting is how long after its restart has begun a primary may still wait before it serves.
+const starting = 5 * time.Second
+
 func (h *History) failWithoutReports() (node, how string) {
 	for _, f := range h.where(fail, func(f frame) bool { return f.about != "" }) {
 		reporters := senders(h.arrived(suspicion, f.from, f.at),
@@ -131,8 +134,12 @@ func (h *History) failWithoutReports() (node, how string) {
 			reporters = append(reporters, f.from)
 		}
 		if len(reporters) < h.majority() && !slices.Contains(h.newcomers, f.from) {
-			return f.from, fmt.Sprintf("declared %s failed, which of the primaries with slots only %v had suspected",
-				f.about, reporters)
+			how = fmt.Sprintf("declared %s failed, which of the primaries with slots only %v had suspected", f.about,
+				reporters)
+			if since := f.at.Sub(h.restarts[f.from]); since > 0 && since < starting {
+				how += ", just after its start"
+			}
+			return f.from, how
 		}
 	}
 	return "", ""

@@ -117,6 +117,7 @@ var knownFaults = []struct {
 	needs    []string
 }{
 	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
+	{regexp.MustCompile(`had suspected, just after its start`), "failure/detection/13", nil},
 	{regexp.MustCompile(`^a primary without slots has no say|^a node is declared failed only`),
 		"failure/detection/7", nil},
 	{regexp.MustCompile(`^CLUSTER FAILOVER succeeds in a healthy cluster`), "failure/again/1", nil},

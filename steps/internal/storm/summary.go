@@ -115,7 +115,8 @@ func newSummary(t reports.Target, o *Options) *Summary {
 func (s *Summary) noteAbilities(of *search) {
 	s.LeftOut = map[string]string{}
 	for _, k := range of.allowed {
-		if k.by == adapter && len(of.Events) == 0 && len(of.player.Target().Operations) == 0 {
+		if t := of.player.Target(); len(of.Events) == 0 &&
+			(k.by == adapter && len(t.Operations) == 0 || slices.Contains(k.needs, canUpgrade) && t.Kind != "mix") {
 			continue // nobody misses it
 		}
 		if reason := of.whyNever(k); reason != "" && (k.by == anybody || (k.by == controller) == s.Control) {
