@@ -35,6 +35,7 @@ type smallServer struct {
 	infoEpoch   int    // its own in CLUSTER INFO, if that is another
 	longRanges  bool   // one slot is written 5-5
 	noSlotIDs   bool   // CLUSTER SLOTS has only addresses
+	replicaRole string // in INFO
 	noOffsets   bool   // in INFO
 	countsLate  bool   // DBSIZE is 0
 	hangsUp     bool   // on the clients of a primary that becomes a replica
@@ -231,7 +232,7 @@ func (n *smallClient) aboutNode(name string, args []string) string {
 func (n *smallNode) replication() string {
 	role, offset := "role:master\r\n", "master_repl_offset:1\r\n"
 	if n.primary != nil {
-		role, offset = "role:slave\r\nmaster_link_status:up\r\n", "slave_repl_offset:1\r\n"
+		role, offset = "role:"+cmp.Or(n.c.replicaRole, "slave")+"\r\nmaster_link_status:up\r\n", "slave_repl_offset:1\r\n"
 	} else if n.c.noOffsets {
 		offset = ""
 	}

@@ -51,7 +51,7 @@ func TestCompatIsTrueToServersOfOtherHabits(t *testing.T) {
 		"its own bus and ids": {absent: "nodes-conf redis-bus",
 			server: &smallServer{operations: []target.Operation{target.Move}, id: "%08X-0", refuse: unknownCommand}},
 		"only what libraries read": {absent: withoutBus, server: &smallServer{operations: all, address: "%s:%d",
-			lineEnd: " \n", longRanges: true, noSlotIDs: true, hangsUp: true,
+			lineEnd: " \n", longRanges: true, noSlotIDs: true, hangsUp: true, replicaRole: "replica",
 			refuse: func([]string) string { return "ERR no" }}},
 		"no commands to look around": {absent: withoutBus, server: &smallServer{operations: all, refuse: unknownCommand,
 			without: []string{"CLUSTER INFO", "CLUSTER MYID", "INFO", "KEYS", "DBSIZE", "FLUSHALL", "TYPE"}}},

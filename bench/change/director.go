@@ -217,7 +217,7 @@ func (d *director) isPrimary(i int) func(context.Context) error {
 		if err != nil {
 			return err
 		}
-		lines, err := wire.ParseNodes(text)
+		lines, err := wire.Lenient.Nodes(text)
 		if err != nil {
 			return err
 		}

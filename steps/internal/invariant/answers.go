@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
@@ -62,6 +63,9 @@ func agreesWithInfo(ctx context.Context, v *cluster.View) error {
 	if !v.Cluster.Has(cluster.ConfigEpochs) {
 		delete(info, "cluster_my_epoch")
 	}
+	if !v.Cluster.Has(cluster.RedisBus) { // clients do not read the numbers; setup/info/1 checks them
+		clear(info)
+	}
 	// Before Redis 6.0, a replica has its own epoch in CLUSTER NODES and that of its primary in CLUSTER INFO.
 	for _, l := range v.Lines {
 		if l.ID == own.PrimaryID && info["cluster_my_epoch"] == fmt.Sprint(l.ConfigEpoch) {
@@ -80,7 +84,7 @@ func agreesWithInfo(ctx context.Context, v *cluster.View) error {
 	if info, err = v.Of.Info(ctx, "INFO", "replication"); err != nil {
 		return nil
 	}
-	if role := info["role"]; role != "" && !own.HasFlag(role) {
+	if role := strings.Replace(info["role"], "replica", "slave", 1); role != "" && !own.HasFlag(role) {
 		return verdict.Violated(v.Of.Name, "node %s is a %s in INFO, and %v in CLUSTER NODES", v.Of.Name, role,
 			own.Flags)
 	}

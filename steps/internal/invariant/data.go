@@ -160,7 +160,7 @@ func readData(w *world.World, p inspector) *nodeData {
 	}
 	slices.Sort(d.keys)
 	info := wire.ParseInfo(replies[2].Text)
-	d.replica = info["role"] == "slave"
+	d.replica = info["role"] == "slave" || info["role"] == "replica"
 	d.synced = info["master_link_status"] == "up"
 	if id := info["master_replid"]; id != "" { // without it, offsets need not be positions in the same stream
 		d.offset = id + " " + info["master_repl_offset"]

@@ -56,7 +56,12 @@ func (c *caller) do(key string, commands ...[]string) (reply wire.Value, node in
 		}
 		first := slices.IndexFunc(replies, wire.Value.IsError) // the cause of EXECABORT
 		if first < 0 {
-			return replies[len(replies)-1], node, acknowledged
+			reply = replies[len(replies)-1]
+			// Some servers check the slot of each command again in EXEC, and put the errors into its reply.
+			if i := slices.IndexFunc(reply.Items, wire.Value.IsError); i >= 0 && c.redirection(reply.Items[i]) >= 0 {
+				return reply, node, c.tryAnother(unknown)
+			}
+			return reply, node, acknowledged
 		}
 		reply, c.strayed = replies[first], true
 		next := c.redirection(reply)

@@ -62,7 +62,7 @@ func (w *watcher) look() bool {
 		w.disconnect()
 		return false
 	}
-	lines, err := wire.ParseNodes(reply.Text)
+	lines, err := wire.Lenient.Nodes(reply.Text)
 	own := slices.IndexFunc(lines, func(l wire.NodeLine) bool { return l.HasFlag("myself") })
 	if err != nil || own < 0 {
 		return false
