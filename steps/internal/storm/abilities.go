@@ -60,6 +60,7 @@ const (
 	canScript      = "scripts"
 	canPauseWrites = "CLIENT PAUSE WRITE"
 	canSetTwo      = "CONFIG SET with several options"
+	canDropKeys    = "deletion of the keys of a lost slot from the append-only file, as since 7.2"
 	canUpgrade     = "a program that another can replace, as in mix:OLD+NEW"
 	// The reference refuses this.
 	canMoveDatabases = "atomic moves with keys in two databases"
@@ -94,6 +95,7 @@ func probes(isMix bool) map[string]string {
 		canSelect:      scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
 		canPauseWrites: scenario("", answers("CLIENT PAUSE 1 WRITE", `simple "OK"`)...),
 		canSetTwo:      scenario("", answers("CONFIG SET timeout 0 tcp-keepalive 300", `simple "OK"`)...),
+		canDropKeys:    scenario("@since:7.2", answers("PING", `simple "PONG"`)...),
 		canScript:      scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
 		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
 		// Other servers keep whole seconds only.
@@ -155,6 +157,7 @@ func (s *search) examine(ctx context.Context) abilities {
 		can[names[i]] = passed
 	}
 	can[canMoveAtOnce] = can[canMoveAtOnce] || can[canImport]
+	can[canPauseWrites] = can[canPauseWrites] && s.player.KnownFault("bus/dirty/3") == nil // it would crash every time
 	s.examineLoad(can)
 	return can
 }
