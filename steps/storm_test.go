@@ -18,13 +18,14 @@ type reader struct {
 	t     *testing.T
 	mutex sync.Mutex
 	known map[string]bool // steps, without their names and numbers
+	used  map[string]bool // definitions
 }
 
-func (*reader) Target() reports.Target              { return reports.Target{Joined: true} }
+func (*reader) Target() reports.Target              { return reports.Target{Kind: "mix", Joined: true} }
 func (*reader) Lacks(string) string                 { return "" }
 func (*reader) KnownFault(string) *reports.Declared { return nil }
 
-var namesAndNumbers = regexp.MustCompile(`\b[A-E]\d?\b|\d\d+`)
+var namesAndNumbers = regexp.MustCompile(`\b[A-L]\d?\b|\d\d+`)
 
 func (r *reader) Play(_ context.Context, feature string, _ bool) (*Played, error) {
 	r.mutex.Lock()
@@ -39,6 +40,8 @@ func (r *reader) Play(_ context.Context, feature string, _ bool) (*Played, error
 		if !r.known[form] {
 			if found := definitionsOf(keyword.ReplaceAllString(step, "")); len(found) != 1 || found[0].IsDeprecated {
 				r.t.Errorf("%q has %d definitions, or a deprecated one", step, len(found))
+			} else {
+				r.used[found[0].Expr] = true
 			}
 		}
 		r.known[form] = true
@@ -48,14 +51,15 @@ func (r *reader) Play(_ context.Context, feature string, _ bool) (*Played, error
 
 var keyword = regexp.MustCompile(`^\w+ `)
 
-// TestStormsUseTheStepsOfScenarios notices a step that was reworded without the events that use it.
-func TestStormsUseTheStepsOfScenarios(t *testing.T) {
-	r := &reader{t: t, known: map[string]bool{}}
+// stepsOfStorms returns the definitions that histories use. It notices a step that was reworded without its events.
+func stepsOfStorms(t *testing.T) map[string]bool {
+	r := &reader{t: t, known: map[string]bool{}, used: map[string]bool{}}
 	for _, control := range []bool{false, true} {
-		s, err := storm.Search(t.Context(), r, storm.Options{Last: 150, Parallel: 1, Control: control,
+		s, err := storm.Search(t.Context(), r, storm.Options{Last: 250, Parallel: 1, Control: control,
 			ShrinkFor: time.Minute, Ended: func(*storm.Summary, *storm.Run) {}})
-		if err != nil || len(s.Runs) != 150 {
+		if err != nil || len(s.Runs) != 250 {
 			t.Fatalf("%v, %v", s, err)
 		}
 	}
+	return r.used
 }

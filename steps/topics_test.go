@@ -24,7 +24,8 @@ func TestTimed(t *testing.T) {
 	}
 }
 
-// TestLintSteps expects exactly one current definition for each step of the features, and a use of each definition.
+// TestLintSteps expects exactly one current definition for each step of the features and of storms, and a use of each
+// definition.
 func TestLintSteps(t *testing.T) {
 	parsed, err := godog.TestSuite{Options: &godog.Options{FS: features.FS, Paths: []string{"."}}}.RetrieveFeatures()
 	if err != nil {
@@ -43,7 +44,7 @@ func TestLintSteps(t *testing.T) {
 			}
 		}
 	}
-	used := map[string]bool{}
+	used := stepsOfStorms(t)
 	for text, feature := range texts {
 		found := definitionsOf(text)
 		if len(found) != 1 || found[0].IsDeprecated {
@@ -54,7 +55,7 @@ func TestLintSteps(t *testing.T) {
 	}
 	for _, s := range slices.Concat(allSteps().Actions, allSteps().Statements) {
 		if !used[s.Expr] && !s.IsDeprecated {
-			t.Errorf("no feature uses %s", s.Expr)
+			t.Errorf("no feature or storm uses %s", s.Expr)
 		}
 	}
 }

@@ -41,6 +41,7 @@ func (e *Engine) twinOfApply(args [][]byte) {
 		e.stats.unapplied++
 		e.Host.Unapplied(string(args[0]), string(bytes.TrimRight(reply, "\r\n")))
 	}
+	e.forgetDropped()
 }
 
 // ConfigSaved replies to CLUSTER SAVECONFIG.

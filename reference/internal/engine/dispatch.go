@@ -103,6 +103,7 @@ func (e core) Apply(args [][]byte) {
 		e.stats.unapplied++
 		e.Host.Unapplied(string(args[0]), string(bytes.TrimRight(reply, "\r\n")))
 	}
+	e.forgetDropped()
 }
 
 // Replay runs a command of the append-only file. After an error, the rest of the file cannot be applied.

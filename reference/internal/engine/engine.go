@@ -442,6 +442,7 @@ func (e *Engine) BecomePrimary() {
 		}
 	}
 	e.role.expiring, e.role.noted = nil, nil // they are ordinary keys now
+	e.dropLost()
 	if e.Defects.Has(defect.PromotedNeverExpires) {
 		e.noExpireCycle = true
 	}

@@ -320,6 +320,7 @@ func (e *Engine) unsubscribeAll(s *Session) {
 // their statistics.
 func (e *Engine) SlotsGone(slots *slot.Set) {
 	e.costsGone(slots)
+	e.noteLost(slots)
 	e.redirectOtherSlots(slots)
 	e.waits.lastCheck = e.Now.Mono - waitCheckPeriod // clients blocked on their keys are redirected at once
 	for _, name := range slices.Sorted(maps.Keys(e.messages.shard)) {

@@ -4,6 +4,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/replication"
+	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // asReplica has the settings and state that apply while this node is a replica.
@@ -15,6 +16,8 @@ type asReplica struct {
 	// delete them.
 	expiring []ownKey
 	noted    map[ownKey]bool
+
+	lost []slot.Slot // that another shard has taken, and whose keys our primary has yet to delete
 }
 
 // ownKey is a key that a client wrote on a replica.
