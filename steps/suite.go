@@ -18,6 +18,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/driver"
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
@@ -189,8 +190,8 @@ func (s *suite) end(w *world.World, err error) {
 			broken = w.Wording
 		}
 	}
-	// after CONFIG REWRITE, the next restart would read what the scenario has set
-	if broken != nil || slices.Contains(w.Scenario.Needs, "config-file") {
+	// A failure may leave damage that no check sees. After CONFIG REWRITE, a restart would read the scenario's options.
+	if broken != nil || verdict.Of(err) == reports.Fail || slices.Contains(w.Scenario.Needs, "config-file") {
 		w.Reusable = false
 	}
 	var views []reports.NodeView

@@ -133,6 +133,16 @@ func TestDirtyClusterIsNotReused(t *testing.T) {
 	}
 }
 
+func TestClusterOfAFailureIsNotReused(t *testing.T) {
+	used := map[string]bool{}
+	for _, r := range run(t, Options{IDs: []string{"a/write", "a/traffic"}}, "forgets-values").Results {
+		used[r.Nodes[0].Addr] = true
+	}
+	if len(used) != 2 {
+		t.Errorf("two failures had the clusters at %v", used)
+	}
+}
+
 // TestClusterThatDoesNotForm expects failures with the cause, and a limited number of tries.
 func TestClusterThatDoesNotForm(t *testing.T) {
 	for _, lie := range []string{"never-up", "views-differ"} {
