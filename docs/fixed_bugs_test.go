@@ -44,7 +44,7 @@ func TestMended(t *testing.T) {
 		t.Fatal(err)
 	}
 	release := regexp.MustCompile(`^(Redis|Valkey) \d+\.\d+\.\d+$`)
-	all, noticed := 0, 0
+	all := 0
 	var tables strings.Builder
 	for _, area := range areas {
 		fmt.Fprintf(&tables, "\n## %s\n\n%s", area.About, head("fixed in", "before, a node", "noticed by"))
@@ -74,13 +74,10 @@ func TestMended(t *testing.T) {
 				who = strings.TrimSpace(who + " " + code(id))
 			}
 			all++
-			if len(f.Noticed) > 0 {
-				noticed++
-			}
 			tables.WriteString(row(f.Fixed, f.Fault, who))
 		}
 	}
-	golden(t, "generated/fixed-bugs.md", fmt.Sprintf(aboutMended, all, noticed)+tables.String())
+	golden(t, "generated/fixed-bugs.md", fmt.Sprintf(aboutMended, all)+tables.String())
 }
 
 // isLater reports whether a scenario is for later versions than the one that the reference is by default. It cannot
@@ -94,9 +91,9 @@ func isLater(cases []reports.Case, id string) bool {
 
 const aboutMended = `# Bugs that Redis and Valkey have fixed
 
-A suite that should find new bugs has to find the old ones. These are %d bugs in cluster mode that releases or release
-candidates of Redis and Valkey had, and that are visible from outside. Scenarios notice %d of them. If a server fails one
-of these scenarios, it may be an old release, or have the same bug.
+These are %d bugs in cluster mode that releases or release candidates of Redis and Valkey had, and that are visible from
+outside. If a server fails one of their scenarios, it may be an old release, or have the same bug. The scenarios were
+written from this list, so it does not measure them: [real bugs at first sight](../../reports/published/real-bugs.md) do.
 
 [features/fixed-bugs.yaml](../../features/fixed-bugs.yaml) has the same list with the change that fixed each bug, and the
 [defect](../defects.md) of the reference that does the same. The scenarios were seen to catch that defect, or to
