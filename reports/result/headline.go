@@ -92,8 +92,11 @@ func (r *Report) unexpectedText() string {
 	stale := func(x *Result) bool { return x.Verdict != Fail && !x.LacksCommand() && x.IsUnexpected() }
 	waiting := ""
 	if n := len(r.Having((*Result).LacksCommand)); n > 0 {
-		waiting = fmt.Sprintf("%s for commands that %s not have", text.Verb(n, "case", "waits", "wait"),
-			r.targetsWithVerb((*Result).LacksCommand))
+		lacking := r.targetsWithVerb((*Result).LacksCommand)
+		if slices.ContainsFunc(r.Targets, func(t Target) bool { return t.Client != nil }) {
+			lacking = "the server does" // the columns have the names of libraries
+		}
+		waiting = fmt.Sprintf("%s for commands that %s not have", text.Verb(n, "case", "waits", "wait"), lacking)
 	}
 	if n := len(r.Having(failed)); n > 0 {
 		return fmt.Sprintf("%s on %s", text.Plural(n, "unexpected result"), r.targetsWith(failed)) +

@@ -26,8 +26,16 @@ func (t *topic) driverActions() []step.Sentence {
 		step.Define(`the keys? `+step.Texts+` exists?`, t.writeKeys),
 		step.Define(`clients reach the nodes over IPv6`, func() error { return t.openGates("::1") }),
 		step.Define(`the library connects to (nodes?|a fixed address of node) `+step.Nodes+
-			`(?: with (a timeout of 1 second|reads from replicas|a password))?`, t.connect),
+			`(?: with (a timeout of 1 second|reads from replicas|a password))?`, t.connect).SendsBy(requestsOfOption),
 	}
+}
+
+// requestsOfOption names what a server must have for an option of a library, so that the library is not blamed.
+func requestsOfOption(u step.Use) []step.Request {
+	if u.Captures[3] == "reads from replicas" {
+		return []step.Request{{Text: "READONLY"}}
+	}
+	return nil
 }
 
 const (
