@@ -48,6 +48,9 @@
     - {fixed: Redis 7.0.0, change: "#10489", fault: "stays a primary after it has given its last slot away by SETSLOT", noticed: [migration/setslot/8], defect: giver-stays-primary}
     - {fixed: Valkey 8.0.0, change: "#651", fault: "hangs when two nodes are replicas of each other", noticed: [bus/joining/11], defect: replica-loop-hangs}
     - {fixed: Valkey 8.0.0, change: "#885", fault: "stays a replica of its old primary, now a replica itself, if that one reports the failover first", noticed: [partition/frames/21], defect: stays-with-replaced}
+    - {fixed: Valkey 8.1.0, change: "#1018", fault: "asks for votes together with the replica of another failed primary, so that neither wins", noticed: [failure/turns/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.1.0, change: "#1295", fault: "does not announce that it has become a replica, so that its next manual failover times out", noticed: [failure/news/1], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.0.0, change: "#981", fault: "stays the replica of a primary that has given its last slot away and may not migrate", noticed: [failure/emptied/5], seen: Valkey 9.1.0 without the fix}
 
 - about: Failure detection and gossip
   faults:
@@ -89,6 +92,9 @@
     - {fixed: Valkey 8.1.0, change: "#1307", fault: "never learns of a node that knows it", noticed: [setup/meet/16], seen: Redis 8.8}
     - {fixed: Valkey 9.0.0, change: "#2512", fault: "takes the time of the last pong from gossip for a node that it considers failed", none: "in a small cluster, the random ping of each second hides it"}
     - {fixed: Valkey 7.2.12, change: "CVE-2026-21863", fault: "reads beyond the end of a frame with wrong lengths", noticed: [bus/frames/4], defect: bad-ping-crashes}
+    - {fixed: Valkey 8.1.0, change: "#1184", fault: "counts the failure report of a former primary that has taken it back", noticed: [bus/failing/23], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.1.0, change: "#1191", fault: "never declares a primary failed at whose address a new node answers", noticed: [failure/usurped/1, failure/usurped/2], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 8.0.0, change: "#52", fault: "sends extensions to a node that drops frames with them", noticed: [bus/older/1], seen: Valkey 9.1.0 without the fix}
 
 - about: Slots and claims
   faults:
@@ -188,6 +194,8 @@
     - {fixed: Valkey 9.0.0, change: "#2749", fault: "counts the keys that it has received in an atomic migration twice", noticed: [atomic/move/5], defect: atomic-counts-twice}
     - {fixed: Redis 7.0.0, change: "#10306", fault: "leaves the readers of a consumer group blocked after their stream has migrated", noticed: [migration/blocked/11], defect: group-readers-wait-on}
     - {fixed: Valkey 8.0.2, change: "#1155", fault: "crashes on RANDOMKEY in a transaction after a command with a key", noticed: [multikey/multi/20], defect: randomkey-in-exec-crashes}
+    - {fixed: Valkey 9.0.0, change: "#2527", fault: "accepts an atomic migration of one slot to two targets", noticed: [atomic/refused/4], seen: Valkey 9.1.0 without the fix}
+    - {fixed: Valkey 9.0.1, change: "#2785", fault: "fails an atomic migration if its default user may not run CLUSTER SYNCSLOTS", noticed: [secure/internal/2], seen: Valkey 9.1.0 without the fix}
 
 - about: Replication and expiry
   faults:

@@ -207,6 +207,27 @@
       because: A node whose side of a handshake has timed out answers the pings of the other, and is not sent MEET again
       source: https://github.com/valkey-io/valkey/pull/1307
       fault: In Redis, and Valkey before 8.1, a node may never learn of a node that knows it
+    - &unretracted
+      ids: [bus/failing/23/1]
+      because: Only the gossip of a primary removes its failure report
+      source: https://github.com/valkey-io/valkey/pull/1184
+      fault: Redis, and Valkey before 8.1, count the failure report of a former primary until it expires
+    - &usurped
+      ids: [failure/usurped]
+      because: A node without an address is neither pinged nor gossiped about, so nobody declares it failed
+      source: https://github.com/valkey-io/valkey/pull/1191
+      fault: Redis, and Valkey before 8.1, never replace a primary at whose address a new node answers
+    - &colliding
+      ids: [failure/turns/1]
+      because: The replicas of two failed primaries wait random times, which may end together
+      source: https://github.com/valkey-io/valkey/pull/1018
+      fault: In Redis, and in Valkey before 9.1, the elections of two shards can split the votes
+      until: "9.1"
+    - &unannounced
+      ids: [failure/news]
+      because: The others learn that a node has become a replica only from its next ping or pong
+      source: https://github.com/valkey-io/valkey/pull/1295
+      fault: Redis before 8.6 and Valkey before 8.1 do not announce that a node follows another primary
 - profile: redis-6.0
   server: redis
   version: "6.0"
@@ -303,6 +324,10 @@
       source: https://github.com/redis/redis/pull/12569
       fault: Redis 7.0 gives the scripts of clients in plain text the ports for TLS
     - *onesided
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
 - profile: redis-7.2
   server: redis
   version: "7.2"
@@ -384,6 +409,15 @@
       source: https://github.com/valkey-io/valkey/pull/2283
       fault: In Redis, and Valkey before 9.0, a replica that is reset becomes a second primary of its shard
       until: "9.0"
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
+    - &extended
+      ids: [bus/older/1]
+      because: Every ping has the shard id as an extension, whoever gets it
+      source: https://github.com/redis/redis/pull/13465
+      fault: Redis 7.2 and 7.4.0 send frames that Redis 6 drops
 - profile: redis-7.4
   server: redis
   version: "7.4"
@@ -438,6 +472,11 @@
     - *oldaddress
     - *onesided
     - *oldshard
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
+    - *extended
 - profile: redis-8.x
   server: redis
   version: "8.0"
@@ -477,6 +516,10 @@
     - *oldaddress
     - *onesided
     - *oldshard
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
 - profile: redis-8.4
   server: redis
   version: "8.4"
@@ -533,6 +576,10 @@
     - *oldaddress
     - *onesided
     - *oldshard
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
 - profile: valkey-7.2
   server: valkey
   version: "7.2"
@@ -562,6 +609,10 @@
     - *oldaddress
     - *onesided
     - *oldshard
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
 - profile: valkey-8
   server: valkey
   version: "8.0"
@@ -625,6 +676,14 @@
     - *oldaddress
     - *onesided
     - *oldshard
+    - *unretracted
+    - *usurped
+    - *colliding
+    - *unannounced
+    - ids: [bus/failing/23/2]
+      because: Only the gossip of a primary with slots removes its failure report
+      source: https://github.com/valkey-io/valkey/pull/1184
+      fault: Valkey 8.0 counts the failure report of a primary that has lost its slots until it expires
 - profile: valkey-8.1
   server: valkey
   version: "8.1"
@@ -670,6 +729,7 @@
     - *unsaved
     - *unwritten
     - *oldshard
+    - *colliding
 - profile: valkey-9
   server: valkey
   version: "9.0"

@@ -74,12 +74,14 @@ Feature: What clients see of an atomic migration
 
     @id:atomic/target/2 @must @needs:atomic-moves
     Scenario: During an atomic migration, the target still shows its own keys
+      Small keys would wait in a buffer of the source until the end.
+
       Given a cluster of 3 primaries
       And key "world" holds "mine"
-      And keys "{hello}1", "{hello}2", "{hello}3", "{hello}4", "{hello}5" hold "x"
+      And 5 keys in slot 866 with values from 70000 to 80000 bytes
       And "rdb-key-save-delay" is set to "800000" on node A
       When an atomic move of slots 866-866 from node A to node B begins
-      Then for 1 node timeout the key count of node B is 1
+      Then for 2 node timeouts the key count of node B is 1
       And a client sends to node B:
         | command           | reply                                  |
         | KEYS *            | array [bulk "world"]                   |

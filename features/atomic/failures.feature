@@ -144,12 +144,14 @@ Feature: Node failures during an atomic migration
 
     @id:atomic/replicas/2 @must @needs:atomic-moves
     Scenario: During an atomic migration, the replica of the target does not show the keys either
+      Small keys would wait in a buffer of the source until the end.
+
       Given a cluster of 3 primaries with 1 replica each
-      And keys "{hello}1", "{hello}2", "{hello}3", "{hello}4", "{hello}5" hold "x"
+      And 5 keys in slot 866 with values from 70000 to 80000 bytes
       And "rdb-key-save-delay" is set to "800000" on node A
       And every replica is in sync
       When an atomic move of slots 866-866 from node A to node B begins
-      Then for 1 node timeout the key counts of nodes B, B1 are 0
+      Then for 2 node timeouts the key counts of nodes B, B1 are 0
       And node A says that the atomic move is under way
       And within 10 node timeouts node A says that the atomic move has succeeded
       And within 3 node timeouts the key counts of nodes B, B1 are 5
@@ -223,6 +225,17 @@ Feature: Node failures during an atomic migration
       When node B is restarted
       Then within 10 node timeouts every node reports cluster_state "ok"
       And a cluster client reads every one of the keys back
+
+    @id:atomic/restart/3 @must @needs:atomic-moves @needs:append-only @needs:restart
+    Scenario: After an atomic migration, every node has the right keys after a restart from the append-only file
+      Given a cluster of 3 primaries with 1 replica each
+      And a cluster client writes 20 keys of slots 0-9
+      When slots 0-9 are moved atomically from node A to node B
+      And every replica is in sync
+      And every node is restarted
+      Then within 10 node timeouts every node reports cluster_state "ok"
+      And each key is stored on the node that owns its slot, and nowhere else
+      And within 10 node timeouts each replica holds the same data as its primary
 
   Rule: The target keeps its own function libraries
 

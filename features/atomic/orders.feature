@@ -19,6 +19,22 @@ Feature: Starting and cancelling an atomic migration
         | 10-5               | A    | B  | the range is backwards            |
         | 16384-16384        | A    | B  | there is no such slot             |
         | 0-9, 5-14          | A    | B  | the ranges overlap                |
+        | 0-9, 20-29, 9-9    | A    | B  | the first and the last overlap    |
+        | 0-9, 29-29, 20-29  | A    | B  | the later ranges overlap          |
+
+    @id:atomic/refused/4 @must @needs:atomic-moves @cmd:cluster-migrateslots
+    Scenario Outline: One request cannot give a slot to two targets in ranges that <where>
+      Given a cluster of 3 primaries
+      When a client sends "CLUSTER MIGRATESLOTS SLOTSRANGE 0 9 20 29 40 49 NODE <B.id> SLOTSRANGE <ranges> NODE <C.id>" to node A
+      Then the reply is an error that begins with "ERR"
+      And for 1 node timeout every node assigns slots 0-5460 to A, 5461-10922 to B, 10923-16383 to C
+
+      Examples:
+        | ranges      | where                    |
+        | 9 10 60 69  | come first               |
+        | 60 69 0 0   | are the first and last   |
+        | 25 25 60 69 | are the second and first |
+        | 60 69 49 50 | come last                |
 
     @id:atomic/refused/2 @must @needs:atomic-moves
     Scenario: An atomic migration from a replica to a replica is refused

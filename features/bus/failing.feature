@@ -157,6 +157,24 @@ Feature: Failure reports
       When every node forgets puppet X
       Then "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 0
 
+    @id:bus/failing/23 @must @needs:puppet @needs:config @cmd:cluster-count-failure-reports
+    Scenario Outline: A node takes its failure report back although it <change> meanwhile
+      Given a cluster of 3 primaries
+      And a puppet X joins
+      And puppet X claims slot 0 with config epoch 10
+      And "cluster-node-timeout" is set to "60000" on node A
+      When puppet X says that node B may be failing
+      And within 1 node timeout "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 1
+      And puppet X claims no slots any more
+      And <step>
+      And puppet X says that node B is well
+      Then within 3 node timeouts "CLUSTER COUNT-FAILURE-REPORTS <B.id>" sent to node A gives integer 0
+
+      Examples:
+        | change               | step                                          |
+        | has become a replica | puppet X becomes a replica of node C          |
+        | has lost its slots   | a client sends "CLUSTER DELSLOTS 0" to node A |
+
   Rule: A FAIL from a known node is accepted without counting reports, and one from an unknown node is ignored
 
     @id:bus/failing/8 @must @core @needs:puppet

@@ -141,3 +141,17 @@ Feature: Frames
       And a stranger sends node B a PING on the bus
       Then the PONG names node B, its slots, its ports and its epochs
       And for 2 node timeouts every node lists nodes A, B, C as connected
+
+  Rule: A node sends newer forms of frames only to peers that have shown that they read them
+
+    @id:bus/older/1 @must @needs:puppet @cmd:publish @cmd:cluster-forget
+    Scenario: A peer that announces nothing gets pings without extensions, and messages with the full header
+      Redis 6 drops any other frame, and would take the sender for failed.
+
+      Given a cluster of 3 primaries with 1 replica each
+      And a puppet X joins
+      And a puppet Y joins
+      When every node forgets puppet Y
+      And a client sends "PUBLISH news x" to node A
+      Then within 2 node timeouts node A has sent puppet X a publish
+      And for 2 node timeouts every node has sent puppet X only frames that Redis 6 reads

@@ -36,6 +36,22 @@ Feature: Replica migration
       Then within 3 node timeouts every node names B as the owner of slot 5460
       And for 1 node timeout every node lists A as a primary
 
+    @id:failure/emptied/5 @must @since:7.2 @needs:config @cmd:cluster-setslot
+    Scenario Outline: A replica that may migrate leaves its emptied primary, which may not, if <first> is told first
+      Given a cluster of 3 primaries with 1 replica each
+      And "cluster-allow-replica-migration" is set to "no" on node A
+      And every node is told to delete slots 0-5459
+      And slot 5460 is migrating from node A to node B
+      When a client sends "CLUSTER SETSLOT 5460 NODE <B.id>" to node <one>
+      And a client sends "CLUSTER SETSLOT 5460 NODE <B.id>" to node <other>
+      Then within 5 node timeouts every node lists A1 as a replica of B
+      And every node lists A as a primary
+
+      Examples:
+        | first      | one | other |
+        | the target | B   | A     |
+        | the source | A   | B     |
+
     @id:failure/emptied/3 @must @core @needs:config @cmd:cluster-failover
     Scenario: With cluster-allow-replica-migration no, a replaced primary still becomes a replica
       Given a cluster of 1 primary with 1 replica each where "cluster-allow-replica-migration" is "no"

@@ -94,3 +94,76 @@ Feature: Failovers that must not get stuck
         | request                |
         | CLUSTER FAILOVER       |
         | CLUSTER FAILOVER FORCE |
+
+  Rule: Shards that fail together take turns, so that their elections do not split the votes
+
+    @id:failure/turns/1 @must @needs:proxy @needs:puppet @needs:kill @needs:config
+    Scenario: Two replicas that know of both failures take over without waiting for an election to time out
+      Each would reach another voter first if they asked at once, and needs all three.
+
+      Given a cluster of 5 primaries with 1 replica each
+      And a cluster client writes 50 keys
+      And every replica is in sync
+      And a puppet X joins
+      And "cluster-node-timeout" is set to "60000" on every node
+      And auth-req frames from node A1 to nodes B1, C, C1, D1, E1, E take a quarter of a node timeout longer
+      And auth-req frames from node B1 to nodes A1, D, C1, D1, E1, E take a quarter of a node timeout longer
+      When nodes A, B are killed together
+      And puppet X sends nodes B1, C, D, E a fail frame about node A
+      And puppet X sends nodes A1, C, D, E a fail frame about node B
+      And within 2 node timeouts nodes B1, C, D, E mark node A as "fail"
+      And within 2 node timeouts nodes A1, C, D, E mark node B as "fail"
+      And puppet X sends node A1 a fail frame about node A
+      And puppet X sends node B1 a fail frame about node B
+      Then within 10 node timeouts node C lists A1 as a primary
+      And within 10 node timeouts node C lists B1 as a primary
+
+  Rule: A primary at whose address another node answers has failed
+
+    @id:failure/usurped/1 @must @cmd:cluster-reset
+    Scenario: A replica takes over when its primary has been reset, and has a new id
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      When a client sends "CLUSTER RESET HARD" to node A
+      Then within 10 node timeouts nodes B, C, A1 name A1 as the owner of slot 866
+
+    @id:failure/usurped/2 @must @needs:kill @needs:wipe @needs:restart @needs:config
+    Scenario: A replica takes over when its primary is back at once with an empty disk
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And "cluster-node-timeout" is set to "60000" on every node
+      When node A is killed
+      And the folder of node A is deleted
+      And node A is restarted
+      Then within 10 node timeouts nodes B, C, A1 name A1 as the owner of slot 866
+
+  Rule: A node tells all others at once that it has another role, so that they accept its next request for votes
+
+    @id:failure/news/1 @must @needs:proxy @needs:config @cmd:cluster-failover
+    Scenario Outline: Without a ping, the other shards learn both new roles after <request>
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And "cluster-node-timeout" is set to "60000" on every node
+      And ping frames from nodes A, A1 to nodes B, C, B1, C1 are lost
+      And ping frames from nodes B, C, B1, C1 to nodes A, A1 are lost
+      When a client sends "<request>" to node A1
+      Then within 5 node timeouts every node lists A1 as a primary
+      And within 5 node timeouts every node lists A as a replica of A1
+
+      Examples:
+        | request                   |
+        | CLUSTER FAILOVER          |
+        | CLUSTER FAILOVER TAKEOVER |
+
+    @id:failure/news/2 @must @needs:proxy @needs:config @cmd:cluster-replicate
+    Scenario Outline: Without a ping, the others learn that <who> follows another primary
+      Given a cluster of 3 primaries with 1 replica each and 1 node without slots
+      And "cluster-node-timeout" is set to "60000" on every node
+      And ping frames from every node to every node are lost
+      When a client sends "CLUSTER REPLICATE <B.id>" to node <node>
+      Then within 5 node timeouts every node lists <node> as a replica of B
+
+      Examples:
+        | who              | node |
+        | an empty primary | D    |
+        | a replica        | A1   |

@@ -73,6 +73,37 @@ Feature: Passwords and users
         | GET hello                                               | error "ASK 866 <B.addr>" |
       Then "ACL DELUSER mover" sent to node B gives integer 1
 
+  Rule: What nodes send each other after logging in does not need the permissions of the default user
+
+    @id:secure/internal/1 @must @since:7.0 @needs:config @cmd:acl-setuser @cmd:cluster-failover @cmd:wait
+    Scenario: Replication and a failover work although the default user may not write or replicate
+      Given a cluster of 1 primary with 1 replica each
+      And every replica is in sync
+      And "ACL SETUSER copier on >secret ~* +@all" sent to node A gives simple "OK"
+      And "ACL SETUSER copier on >secret ~* +@all" sent to node A1 gives simple "OK"
+      And "masteruser" is set to "copier" on every node
+      And "masterauth" is set to "secret" on every node
+      And "ACL SETUSER default -@write -psync -sync -replconf" sent to node A gives simple "OK"
+      And "ACL SETUSER default -@write -psync -sync -replconf" sent to node A1 gives simple "OK"
+      When a client sends "CLUSTER FAILOVER" to node A1
+      And within 5 node timeouts every node lists A as a replica of A1
+      And another client sends "AUTH copier secret" to node A1
+      And another client sends "SET hello x" to node A1
+      Then within 10 node timeouts a read-only client of node A reads "x" from key "hello"
+
+    @id:secure/internal/2 @must @needs:atomic-moves @needs:config @cmd:acl-setuser
+    Scenario: An atomic migration works although the default user may not write or take part in one
+      Given a cluster of 3 primaries
+      And a cluster client writes 20 keys of slots 0-9
+      And "ACL SETUSER copier on >secret ~* +@all" sent to node A gives simple "OK"
+      And "ACL SETUSER copier on >secret ~* +@all" sent to node B gives simple "OK"
+      And "masteruser" is set to "copier" on nodes A, B
+      And "masterauth" is set to "secret" on nodes A, B
+      And "ACL SETUSER default -@write -cluster|syncslots" sent to node A gives simple "OK"
+      And "ACL SETUSER default -@write -cluster|syncslots" sent to node B gives simple "OK"
+      When slots 0-9 are moved atomically from node A to node B
+      Then each key is stored on the node that owns its slot, and nowhere else
+
   Rule: Permissions are checked before the owner of the slot: NOPERM takes precedence over MOVED
 
     @id:secure/permission/1 @must @since:6.0 @cmd:acl-setuser

@@ -1834,7 +1834,7 @@ func (m *Machine) twinClearAddress(p *Peer) {
 	m.setFlags(p, bus.FlagNoAddr, 0)
 	p.IP, p.Port, p.PlainPort, p.BusPort = "", 0, 0, 0
 	m.hangUp(p.outbound)
-	if m.options.LostIsFailed && !p.Failed() {
+	if !p.Failed() {
 		m.declareFailed(p) // its replicas may take over, and clients are not redirected to nowhere
 	}
 	m.changed()
@@ -2473,10 +2473,11 @@ func (m *Machine) twinLearnGossip(sender *Peer, f *bus.Frame) {
 		if p == nil {
 			continue
 		}
-		if sender != nil && (sender.IsPrimary() || m.defects.Has(defect.ReplicasAccuse)) && p != m.self {
+		isWell := g.Flags&downFlags == 0
+		if sender != nil && p != m.self && ((sender.IsPrimary() || m.defects.Has(defect.ReplicasAccuse)) || isWell) {
 			m.learnReport(sender, p, g.Flags)
 		}
-		if g.Flags&downFlags != 0 {
+		if !isWell {
 			continue
 		}
 		m.learnPong(p, g)
@@ -3293,6 +3294,10 @@ func (m *Machine) receivePing(l *link, sender *Peer, f *bus.Frame) {
 }
 
 func (m *Machine) twinReceivePing(l *link, sender *Peer, f *bus.Frame) {
+	l.extensible = f.Ext.Present
+	if sender != nil {
+		sender.extensible = f.Ext.Present
+	}
 	if f.Type != bus.TypePong {
 		m.learnOwnIP(l, f.Type)
 		if sender == nil && (f.Type == bus.TypeMeet || m.defects.Has(defect.StrangersJoin)) {
@@ -3746,7 +3751,7 @@ func (m *Machine) twinSendPing(l *link, t bus.Type) {
 	}
 	f := m.newFrame(t)
 	m.appendGossip(f, l.peer)
-	m.setExtensions(f)
+	m.setExtensions(l, f)
 	m.send(l, f)
 }
 
@@ -3842,15 +3847,15 @@ func (m *Machine) twinSetAsPrimary(p *Peer) {
 
 func (m *Machine) setConfigEpoch(epoch uint64, why string) { protocol{m}.setConfigEpoch(epoch, why) }
 
-func (m *Machine) setExtensions(f *bus.Frame) {
+func (m *Machine) setExtensions(l *link, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
-		protocol{m}.setExtensions(f)
+		protocol{m}.setExtensions(l, f)
 	} else {
-		m.twinSetExtensions(f)
+		m.twinSetExtensions(l, f)
 	}
 }
 
-func (m *Machine) twinSetExtensions(f *bus.Frame) {
+func (m *Machine) twinSetExtensions(l *link, f *bus.Frame) {
 	f.Ext.Present = true
 	if !m.defects.Has(defect.HostnameNotSent) {
 		f.Ext.Hostname, f.Ext.HasHostname = m.self.Hostname, m.self.Hostname != ""
@@ -3860,6 +3865,9 @@ func (m *Machine) twinSetExtensions(f *bus.Frame) {
 	}
 	f.Ext.Nodename, f.Ext.HasNodename = m.self.Nodename, m.self.Nodename != ""
 	f.Ext.Client, f.Ext.Zone = m.self.Client, m.self.Zone
+	if !l.extensible && (l.peer == nil || !l.peer.extensible) {
+		return
+	}
 	f.Ext.ShardID = m.self.ShardID
 	for _, e := range m.blacklist.current(m.now.Mono) {
 		ttl := uint64((e.until - m.now.Mono) / 1000)

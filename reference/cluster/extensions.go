@@ -8,13 +8,17 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 )
 
-// setExtensions adds the ping extensions of Redis 7.2: hostname and nodename if set, forgotten nodes, and always the
-// shard id (writePingExt).
-func (m protocol) setExtensions(f *bus.Frame) {
+// setExtensions adds the ping extensions of Redis 7.2: hostname and nodename if set, forgotten nodes, and the shard id
+// (writePingExt). A node before 7.0 drops a frame with any extension, so the last two wait until the receiver has shown
+// that it reads them. Names cannot wait: Redis 7.0 reads them without showing it.
+func (m protocol) setExtensions(l *link, f *bus.Frame) {
 	f.Ext.Present = true
 	f.Ext.Hostname, f.Ext.HasHostname = m.self.Hostname, m.self.Hostname != ""
 	f.Ext.Nodename, f.Ext.HasNodename = m.self.Nodename, m.self.Nodename != ""
 	f.Ext.Client, f.Ext.Zone = m.self.Client, m.self.Zone
+	if !l.extensible && (l.peer == nil || !l.peer.extensible) {
+		return
+	}
 	f.Ext.ShardID = m.self.ShardID
 	for _, e := range m.blacklist.current(m.now.Mono) {
 		ttl := uint64((e.until - m.now.Mono) / 1000)

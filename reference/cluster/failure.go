@@ -24,7 +24,7 @@ type failureReport struct {
 	at   clock.Millis // last repetition
 }
 
-// learnReport adds or removes a failure report, as the gossip of a primary says.
+// learnReport adds the failure report of a primary, or removes that of a node in any role.
 func (m protocol) learnReport(from, about *Peer, flags bus.Flags) {
 	if flags&downFlags == 0 {
 		about.removeReport(from)

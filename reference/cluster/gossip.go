@@ -87,10 +87,11 @@ func (m protocol) learnGossip(sender *Peer, f *bus.Frame) {
 		if p == nil {
 			continue
 		}
-		if sender != nil && sender.IsPrimary() && p != m.self {
+		isWell := g.Flags&downFlags == 0
+		if sender != nil && p != m.self && (sender.IsPrimary() || isWell) {
 			m.learnReport(sender, p, g.Flags)
 		}
-		if g.Flags&downFlags != 0 {
+		if !isWell {
 			continue
 		}
 		m.learnPong(p, g)

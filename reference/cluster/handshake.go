@@ -98,13 +98,13 @@ func (m protocol) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
 }
 
 // clearAddress marks p as NOADDR because another node replies at its address. It stays so until p contacts us or is
-// forgotten.
+// forgotten. Such a node is neither pinged nor gossiped about, so no majority would ever declare it failed.
 func (m protocol) clearAddress(p *Peer) {
 	m.note(AddressLost, p, 0, "")
 	m.setFlags(p, bus.FlagNoAddr, 0)
 	p.IP, p.Port, p.PlainPort, p.BusPort = "", 0, 0, 0
 	m.hangUp(p.outbound)
-	if m.options.LostIsFailed && !p.Failed() {
+	if !p.Failed() {
 		m.declareFailed(p) // its replicas may take over, and clients are not redirected to nowhere
 	}
 	m.changed()

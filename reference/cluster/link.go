@@ -11,14 +11,15 @@ type LinkID uint64
 // link is a connection of the bus. Two nodes have two: each opens one, its outbound link, and accepts the other.
 // Replies use the link of the request; everything else is sent on the outbound link (docs/protocol/bus.md).
 type link struct {
-	id        LinkID
-	peer      *Peer // nil: an accepted link whose sender is not known yet
-	outbound  bool
-	connected bool
-	createdAt clock.Instant
-	remoteIP  string
-	localIP   string
-	opener    bus.NodeID // of an accepted link: the sender of its last frame, known or not
+	id         LinkID
+	peer       *Peer // nil: an accepted link whose sender is not known yet
+	outbound   bool
+	connected  bool
+	createdAt  clock.Instant
+	remoteIP   string
+	localIP    string
+	opener     bus.NodeID // of an accepted link: the sender of its last frame, known or not
+	extensible bool       // its last ping or pong had the flag for extensions
 }
 
 // LinkInfo describes a link for CLUSTER LINKS.

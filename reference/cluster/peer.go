@@ -59,6 +59,7 @@ type Peer struct {
 	extra          []nodesconf.Pair // unknown fields from nodes.conf
 	inbound        *link            // the link that we accepted
 	secret         bus.NodeID       // its internal secret in its last ping; zero: none
+	extensible     bool             // its last ping or pong had the flag for extensions
 
 	// Slots are allocated separately, so that the peers of a large cluster stay close together in memory.
 	Slots *slot.Set // never nil

@@ -62,6 +62,10 @@ func (m protocol) Dropped(t bus.Type, wireBytes int) { m.stats.received(t, wireB
 // receivePing processes a ping, pong or meet in the order of docs/protocol/bus.md. The pong is sent before the rest is
 // processed, so it has our previous state.
 func (m protocol) receivePing(l *link, sender *Peer, f *bus.Frame) {
+	l.extensible = f.Ext.Present
+	if sender != nil {
+		sender.extensible = f.Ext.Present
+	}
 	if f.Type != bus.TypePong {
 		m.learnOwnIP(l, f.Type)
 		if sender == nil && f.Type == bus.TypeMeet {

@@ -44,7 +44,7 @@ func (m protocol) sendPing(l *link, t bus.Type) {
 	}
 	f := m.newFrame(t)
 	m.appendGossip(f, l.peer)
-	m.setExtensions(f)
+	m.setExtensions(l, f)
 	m.send(l, f)
 }
 

@@ -71,11 +71,9 @@ func TestVotesAgainForTheSameReplica(t *testing.T) {
 	})
 }
 
-// TestLostIsFailed: with this option, a reset primary is replaced by its replica.
+// TestLostIsFailed: a reset primary is replaced by its replica.
 func TestLostIsFailed(t *testing.T) {
-	options := cluster.DefaultOptions()
-	options.LostIsFailed = true
-	simulateWith(t, options, 3, 1, func(s *simulation) {
+	simulateWith(t, cluster.DefaultOptions(), 3, 1, func(s *simulation) {
 		s.pass(1000)
 		old := s.self(0).ID
 		s.do(0, func(m *cluster.Machine, now clock.Instant) error { return m.Reset(now, true) })

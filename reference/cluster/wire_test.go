@@ -326,11 +326,27 @@ func TestNothingWithoutOwnLink(t *testing.T) {
 	}
 }
 
+// pongTo returns the answer to the ping of a peer that reads extensions, or does not.
+func (l *connectedNode) pongTo(id string, extensible bool) *bus.Frame {
+	ping := l.from(id, bus.TypePing)
+	ping.Ext.Present = extensible
+	l.receive(id, ping)
+	return l.only(bus.TypePong, l.in[id])
+}
+
+func TestNoShardIDForAnOlderPeer(t *testing.T) {
+	l := startConnected(t, ofPrimary)
+	for _, extensible := range []bool{false, true, false} {
+		if ext := l.pongTo(idB, extensible).Ext; !ext.Present || ext.ShardID.IsZero() == extensible {
+			t.Errorf("a peer that reads extensions (%v) gets %+v", extensible, ext)
+		}
+	}
+}
+
 // TestHeaderOfPrimary checks traps 1 to 3 of docs/protocol/bus.md, and the additions of 7.2.
 func TestHeaderOfPrimary(t *testing.T) {
 	l := startConnected(t, ofPrimary)
-	l.receive(idB, l.from(idB, bus.TypePing))
-	f := l.only(bus.TypePong, l.in[idB])
+	f := l.pongTo(idB, true)
 	var want slot.Set
 	want.AddRange(0, 8191)
 	switch {
@@ -363,8 +379,7 @@ func TestHeaderOfPrimary(t *testing.T) {
 func TestHeaderOfReplica(t *testing.T) {
 	l := startConnected(t, ofReplica)
 	l.offset = 777
-	l.receive(idB, l.from(idB, bus.TypePing))
-	f := l.only(bus.TypePong, l.in[idB])
+	f := l.pongTo(idB, true)
 	var want slot.Set
 	want.AddRange(0, 8191)
 	switch {

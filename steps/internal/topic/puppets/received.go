@@ -21,6 +21,8 @@ func (t *topic) puppetStatements() []step.Sentence {
 		step.Define(step.Who+` (?:has|have) sent puppet `+step.Puppet+` an update: node `+step.Node+` owns `+
 			slotOrRange+
 			` with config epoch (\d+)`, t.hasSentUpdate),
+		step.Define(step.Who+` (?:has|have) sent puppet `+step.Puppet+` only frames that Redis 6 reads`,
+			t.hasSentOldFrames),
 		step.Define(step.Who+` lists? puppet `+step.Puppet+` at ([\d.]+)`, t.listsPuppetAt).
 			Formerly(step.Who + ` looks? for puppet ` + step.Puppet + ` at ([\d.]+)`),
 		step.Define(`puppet `+step.Puppet+` has no links`, t.puppetHasNoLinks),
@@ -108,6 +110,20 @@ func (t *topic) hasSentPuppet(subject, name, article, typeName, about string) er
 		}
 		return t.Check(m.Name, (n > 0) == (article != "no"), fmt.Sprintf("%s to puppet %s: %d", what, name, n),
 			fmt.Sprintf("%s to puppet %s: %s", what, name, want))
+	})
+}
+
+func (t *topic) hasSentOldFrames(subject, name string) error {
+	p, err := t.Puppet(name)
+	if err != nil {
+		return err
+	}
+	return t.Each(subject, func(m *cluster.Member) error {
+		n := p.Log.Count(func(s *bus.Seen) bool {
+			return s.From == m.ID && (s.Frame.Extensions > 0 || s.Frame.IsLight())
+		})
+		return t.CheckEqual(m.Name, fmt.Sprint(n, " frames with extensions or a light header"),
+			"0 frames with extensions or a light header")
 	})
 }
 
