@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
+	"syscall"
 
 	"github.com/clusterspec/clusterspec/internal/syserr"
 )
@@ -153,6 +154,12 @@ func isCurrent(file *os.File) bool {
 }
 
 func canListen(number int) bool {
+	// A child that is forked meanwhile would keep listening until it has loaded its program. On other systems, package
+	// net takes this lock itself.
+	if runtime.GOOS == "linux" {
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	listener, err := net.Listen("tcp", localAddr(number))
 	if err != nil {
 		return false

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"strconv"
+	"syscall"
 )
 
 // BusOffset is the distance of the default bus port from the client port.
@@ -17,6 +19,10 @@ func Free(count int) ([]int, error) {
 	// outgoing connections, and the search starts at a random port, so that another process rarely takes one before its
 	// node starts. The 5000 ports before these are for the conformance suite, whose nodes are restarted.
 	const first, last = 16000, 21000
+	if runtime.GOOS == "linux" { // a child that is forked meanwhile would hold the ports a little longer
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	var held []net.Listener
 	defer func() {
 		for _, l := range held {
