@@ -792,6 +792,10 @@
       because: Valkey has no CLUSTER MIGRATION; its atomic migrations start at the source
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/commands/cluster-migrateslots.json
       absent: true
+    - ids: [atomic/restart/4/2]
+      because: A rewrite of the append-only file as commands leaves out the keys of slots that are being imported
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/aof.c
+      fault: In Valkey 9.0 and 9.1, the target of an atomic migration can lose its keys at the next restart
     - ids: [atomic/changes/5]
       because: While a slot is copied, the threads that write to clients mix up the changes that are sent to the target
       source: https://github.com/valkey-io/valkey/issues/4545

@@ -47,6 +47,16 @@ func TestLookoutNoticesWhatIsWrongOnlyBetweenSteps(t *testing.T) {
 	}
 }
 
+func TestLookoutCountsFullSynchronizations(t *testing.T) {
+	t.Parallel()
+	r := playWatched(t, "reference", `"CLUSTER REPLICATE <B.id>" sent to node A1 gives simple "OK"`,
+		"within 60 node timeouts every node lists A1 as a replica of B", "every replica is in sync",
+		"node B has served no full synchronization since the last audit").Result()
+	if r.Verdict != reports.Fail || !strings.Contains(r.Reason, "sync_full has risen") {
+		t.Errorf("%s: %s", r.Verdict, r.Reason)
+	}
+}
+
 func TestNodeIsKilledAtItsVote(t *testing.T) {
 	t.Parallel()
 	played := playWatched(t, "reference", "every replica is in sync",

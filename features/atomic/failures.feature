@@ -237,6 +237,27 @@ Feature: Node failures during an atomic migration
       And each key is stored on the node that owns its slot, and nowhere else
       And within 10 node timeouts each replica holds the same data as its primary
 
+    @id:atomic/restart/4 @must @needs:atomic-moves @needs:append-only @needs:restart @needs:config
+    Scenario Outline: The target has its keys after a restart, although it rewrote its file as <form> during the import
+      Given a cluster of 3 primaries
+      And 5 keys in slot 866 with values from 70000 to 80000 bytes
+      And "aof-use-rdb-preamble" is set to "<preamble>" on node B
+      And "rdb-key-save-delay" is set to "800000" on node A
+      When an atomic move of slots 866-866 from node A to node B begins
+      And within 1 node timeout node A says that the atomic move is under way
+      And for 1 node timeout node A says that the atomic move is under way
+      And a client sends "BGREWRITEAOF" to node B
+      And within 10 node timeouts node A says that the atomic move has succeeded
+      And within 3 node timeouts every node names B as the owner of slot 866
+      And node B is restarted
+      Then within 10 node timeouts every node reports cluster_state "ok"
+      And each key is stored on node B with its value
+
+      Examples:
+        | form       | preamble |
+        | a snapshot | yes      |
+        | commands   | no       |
+
   Rule: The target keeps its own function libraries
 
     @id:atomic/functions/1 @must @since:7.0 @needs:atomic-moves @cmd:function-load

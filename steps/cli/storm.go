@@ -35,7 +35,7 @@ const (
 	// some delays of the protocol are fixed.
 	leastStormTimeout = 1000
 	// Histories mostly wait, so several share a core.
-	historiesPerCore = 2
+	historiesPerCore = 4
 	mostHistories    = 16
 )
 

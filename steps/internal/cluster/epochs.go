@@ -48,6 +48,12 @@ func (e *epochs) note(what string, greatest *uint64, now uint64) {
 // Restarted forgets the current epoch: a node need not save one that it only learned from others.
 func (e *epochs) Restarted() { e.forget(&e.current) }
 
+// Renamed forgets both epochs of a node that has a new id.
+func (e *epochs) Renamed() {
+	e.forget(&e.current)
+	e.forget(&e.config)
+}
+
 func (e *epochs) forget(greatest *uint64) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()

@@ -37,7 +37,8 @@ func (h *History) Failover(o Outage) *Breach {
 	since := func(f frame) bool { return f.about == o.Primary && f.at.After(o.Began) }
 	declared := h.where(fail, since)
 	elections := slices.DeleteFunc(h.elections(), func(e frame) bool { return !since(e) })
-	if len(declared) == 0 || len(elections) == 0 || elections[0].forced { // it has handed over before it ended
+	// It may have handed over before it ended. The flag alone does not say so: the best ranked replica sets it too.
+	if len(declared) == 0 || len(elections) == 0 || elections[0].forced && elections[0].at.Before(declared[0].at) {
 		return nil
 	}
 	// Half a node timeout until a ping, a whole one until the suspicion, and half a one until the others hear of it.
@@ -79,7 +80,7 @@ func (h *History) lostElection(lost, next frame, delay time.Duration) *Breach {
 		func(c frame) bool { return c.epoch < lost.epoch })
 	if len(overtaking) > 0 {
 		heard := overtaking[0]
-		if next.at.Sub(lost.at) >= h.retryAfter() && next.at.Sub(heard.at) > delay+h.nodeTimeout {
+		if next.at.Sub(lost.at) >= h.retryAfter()-h.nodeTimeout && next.at.Sub(heard.at) > delay+h.nodeTimeout {
 			return &Breach{Rule: ruleOvertaken, Node: lost.from, Text: fmt.Sprintf("node %s had heard that %s has "+
 				"config epoch %d, and waited %s longer before it gave up its election in epoch %d", lost.from,
 				heard.from, heard.epoch, next.at.Sub(heard.at).Round(time.Millisecond), lost.epoch)}

@@ -10,6 +10,7 @@ package monitor
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -86,6 +87,8 @@ func (h *History) Add(seen bus.Seen) {
 	s := statement{from: seen.From, to: seen.To, dropped: seen.Dropped,
 		hasSlots: f.Flags&bus.FlagPrimary != 0 && len(f.Slots) > 0}
 	if h.names[f.Sender] != seen.From { // it was reset, and may know too few nodes to count a majority
+		// Whoever meets it at its address declares its former id failed, without a majority.
+		maps.DeleteFunc(h.names, func(_, name string) bool { return name == seen.From })
 		h.names[f.Sender] = seen.From
 		h.restarts[seen.From] = seen.At
 		h.newcomers = append(h.newcomers, seen.From)

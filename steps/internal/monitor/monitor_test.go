@@ -64,6 +64,18 @@ func ruleOf(b *Breach) string {
 	return b.Rule
 }
 
+func TestAFormerIDFailsWithoutAMajority(t *testing.T) {
+	s := newStage()
+	s.Add(bus.Seen{At: s.now, From: "A", To: "B", Frame: &bus.Frame{Type: bus.Pong, Sender: "new"}})
+	s.send("B", "A1", bus.Frame{Type: bus.Fail, About: "A"})
+	if b := s.Breach(); b != nil {
+		t.Errorf("%+v", b)
+	}
+	if s.send("B", "A1", bus.Frame{Type: bus.Fail, About: "new"}); s.Breach() == nil {
+		t.Error("the new id fails without a majority too")
+	}
+}
+
 func TestEachRuleNoticesItsBreach(t *testing.T) {
 	right := newStage()
 	right.declare()
@@ -126,10 +138,14 @@ func TestFailoversAreJudgedByTheProtocolsDelays(t *testing.T) {
 		again           int
 		want            string
 	}{
-		"in time":               {2000, 1000, nil, 0, ""},
-		"noticed late":          {3500, 1000, nil, 0, ruleDetection},
-		"asks late":             {2000, 2500, nil, 0, ruleStart},
-		"lost for no reason":    {2000, 1000, func(s *stage) { s.ask("A1", 7, "B") }, 5000, ruleWin},
+		"in time":            {2000, 1000, nil, 0, ""},
+		"noticed late":       {3500, 1000, nil, 0, ruleDetection},
+		"asks late":          {2000, 2500, nil, 0, ruleStart},
+		"lost for no reason": {2000, 1000, func(s *stage) { s.ask("A1", 7, "B") }, 5000, ruleWin},
+		"forced as the best one": {2000, 0, func(s *stage) {
+			s.send("A1", "B", bus.Frame{Type: bus.VoteRequest, CurrentEpoch: 7, Message: bus.MessageForce})
+			overtaken(s)
+		}, 5000, ruleOvertaken},
 		"split votes":           {2000, 1000, func(s *stage) { s.ask("B1", 7); s.ask("A1", 7, "B") }, 5000, ""},
 		"overtaken, and waits":  {2000, 1000, overtaken, 5000, ruleOvertaken},
 		"overtaken, asks again": {2000, 1000, overtaken, 1000, ""},

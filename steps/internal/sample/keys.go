@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"math/rand/v2"
 	"strconv"
+	"sync"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
@@ -48,13 +49,19 @@ func KeysOfSlots(count int, slots wire.SlotRange, ending string) []string {
 }
 
 // KeyOfSlot returns the first of the keys k0, k1, ... in a slot.
-func KeyOfSlot(slot int) string {
-	for i := 0; ; i++ {
-		if key := "k" + strconv.Itoa(i); wire.SlotOf(key) == slot {
-			return key
+func KeyOfSlot(slot int) string { return firstKeys()[slot] }
+
+var firstKeys = sync.OnceValue(func() []string {
+	keys := make([]string, wire.Slots)
+	for i, missing := 0, len(keys); missing > 0; i++ {
+		key := "k" + strconv.Itoa(i)
+		if slot := wire.SlotOf(key); keys[slot] == "" {
+			keys[slot] = key
+			missing--
 		}
 	}
-}
+	return keys
+})
 
 // RandomText returns random bytes.
 func RandomText(r *rand.Rand, bytes int) string {

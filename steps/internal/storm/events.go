@@ -111,7 +111,8 @@ var kinds = append([]*kind{
 }, slices.Concat(electionKinds, momentKinds, adminKinds, damagedKinds(), adapterKinds)...)
 
 func (k *kind) isPossible(h *history, can abilities) bool {
-	if h.twoDatabases && slices.Contains(k.needs, canMoveAtOnce) && !can[canMoveDatabases] {
+	if slices.Contains(k.needs, canMoveAtOnce) && (h.twoDatabases && !can[canMoveDatabases] ||
+		slices.Contains(h.options, noPreamble) && !can[rewritesImports]) {
 		return false
 	}
 	return h.primaries >= k.primaries && h.replicas >= k.replicas && can.all(k.needs...) &&

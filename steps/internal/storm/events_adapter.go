@@ -40,6 +40,7 @@ var replacedBy = map[string][]target.Operation{
 	"interrupted-join":     {target.Add, target.Promote},
 	"blank-replica":        {target.Add, target.Promote},
 	"interrupted-handover": {target.Move},
+	"primary-loses-disk":   {target.Add},
 	"new-addresses":        {target.Add},
 	"slot-seized":          {target.Move},
 	"idle-commands":        {target.Move, target.Promote, target.Add},

@@ -26,6 +26,9 @@ var electionKinds = []*kind{
 	{name: "minority-suspects", does: "one primary with slots and one without do not hear a third", class: whole,
 		weight: 1, twoShards: true, replicas: 1, by: operator, needs: []string{canElect, canProxy},
 		knownAs: "failure/detection/7", write: (*script).minoritySuspects},
+	{name: "primary-loses-disk", does: "a primary is back at once with an empty disk, as a new node", class: whole,
+		weight: 1, replicas: 1, needs: []string{canKill, canWipe, canRestart, canElect}, knownAs: "failure/usurped/2",
+		write: (*script).primaryLosesDisk},
 	{name: "false-alarm", does: "a primary is declared failed, and answers again before it is replaced", class: whole,
 		weight: 1, replicas: 1, needs: []string{canPause, canElect, canProxy, canReadBus},
 		write: (*script).falseAlarm},
@@ -115,8 +118,14 @@ func (s *script) staleReplica(e event) {
 func (s *script) failovers(e event) {
 	const times, enough = 3, 4 // node timeouts of the scenario: less than the five seconds that a replica tries
 	s.set(patientOption, "every node")
-	s.undo(`"%s" has its first value again on every node`, patientOption.name)
 	next := s.replica(e)
+	if s.canWatchBus() && s.can[announcesRoles] && s.maybe(e, "no pings") {
+		others := slices.DeleteFunc(s.shape().Names(), func(name string) bool { return name[0] == next[0] })
+		s.cut("ping frames from %s to %s are lost", named(s.nodesOf(e.shard)), named(others))
+		s.cut("ping frames from %s to %s are lost", named(others), named(s.nodesOf(e.shard)))
+		s.undo("the cluster recovers") // before the short timeout is back
+	}
+	s.undo(`"%s" has its first value again on every node`, patientOption.name)
 	for range times {
 		before := s.primary[e.shard]
 		s.do(`a client sends "CLUSTER FAILOVER" to node %s`, next)
@@ -134,6 +143,19 @@ func (s *script) minoritySuspects(e event) {
 	s.cut("all frames from node %s to nodes %s, %s are lost", suspect, s.primary[e.other], s.replica(spare))
 	s.add(demand, `for 3 node timeouts every node does not flag node %s as "fail"`, suspect)
 	s.because("a primary without slots has no say in the failure of another")
+}
+
+func (s *script) primaryLosesDisk(e event) {
+	primary := s.primary[e.shard]
+	s.need(canKill, canWipe, canRestart)
+	s.do("node %s is killed", primary)
+	s.do("the folder of node %s is deleted", primary)
+	s.do("node %s is restarted", primary)
+	s.demandFailover(e.shard, s.replica(e))
+	s.because("a primary at whose address another node answers is replaced")
+	s.wait(1) // until no replica follows it
+	s.do("the other nodes forget node %s", primary)
+	s.do("node %s meets node %s", primary, s.witness())
 }
 
 // falseAlarm leaves it to the lookout to see how long the primary stays marked.

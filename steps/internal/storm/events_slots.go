@@ -80,6 +80,8 @@ func (s *script) moveSlots(t transfer, first int) {
 	s.owner[t.group] = t.to
 }
 
+const ruleTargetFollows = "a replaced primary that returns with an importing slot follows its successor"
+
 func (s *script) interruptedMove(e event) {
 	t, possible := s.transfer(e)
 	if !possible {
@@ -91,6 +93,7 @@ func (s *script) interruptedMove(e event) {
 		s.fail(s.primary[victim.shard], killed)
 		if s.replicas == 1 && victim.shard == t.to {
 			s.undo("within %d node timeouts every node lists %s as a replica of %s", patience, t.target, replica)
+			s.round.undo[len(s.round.undo)-1].rule = ruleTargetFollows
 		}
 		s.demandFailover(victim.shard, replica)
 	} else {

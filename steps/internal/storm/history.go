@@ -60,9 +60,10 @@ var (
 	}
 	smallBacklog = option{"repl-backlog-size", "16384"}
 	slowClock    = option{"hz", "1"}
+	noPreamble   = option{"aof-use-rdb-preamble", "no"}
 	// With these, a replica gets its snapshot on a second connection: in Valkey, and in Redis.
 	channelOptions = []option{{"dual-channel-replication-enabled", "yes"}, {"repl-rdb-channel", "yes"}}
-	appendOptions  = []option{{"aof-use-rdb-preamble", "no"}, {"auto-aof-rewrite-min-size", "4096"}}
+	appendOptions  = []option{noPreamble, {"auto-aof-rewrite-min-size", "4096"}}
 	// Events set these themselves.
 	saveOption    = option{"save", "3600 1"}
 	syncOption    = option{"appendfsync", "always"}
@@ -88,14 +89,32 @@ const (
 func draw(seed uint64, number int, can abilities, control bool, allowed []*kind) history {
 	const tries = 100 // to find a cluster for the allowed kinds
 	r := rand.New(rand.NewPCG(seed, uint64(number)))
+	opening := openingOf(seed, number, can, control, allowed)
 	var h history
 	for try := 0; try < tries && len(h.rounds) == 0; try++ {
-		h = drawCluster(r, can, control)
-		h.drawRounds(r, h.limit(can), allowed)
+		if h = drawCluster(r, can, control); opening != nil && !opening.isPossible(&h, h.limit(can)) {
+			continue
+		}
+		h.drawRounds(r, h.limit(can), allowed, opening)
 		h.drawFinal(r, h.limit(can), allowed)
 	}
 	h.name = fmt.Sprintf("%d-%d", seed, number)
 	return h
+}
+
+// openingOf returns the kind of the first event of a history, or nil. The kinds take turns, so that a short storm leaves
+// out none.
+func openingOf(seed uint64, number int, can abilities, control bool, allowed []*kind) *kind {
+	roomy := history{primaries: 5, replicas: 2}
+	if control {
+		roomy.controllers = 1
+	}
+	possible := slices.DeleteFunc(slices.Clone(allowed),
+		func(k *kind) bool { return k.class == final || !k.isPossible(&roomy, can) })
+	if len(possible) == 0 {
+		return nil
+	}
+	return possible[rand.New(rand.NewPCG(seed, 0)).Perm(len(possible))[number%len(possible)]]
 }
 
 func drawCluster(r *rand.Rand, can abilities, control bool) history {
@@ -132,7 +151,7 @@ func (h *history) limit(can abilities) abilities {
 	return can
 }
 
-func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
+func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind, opening *kind) {
 	var possible []*kind
 	for _, k := range allowed {
 		if k.class != final && k.isPossible(h, can) {
@@ -142,8 +161,8 @@ func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
 	if len(possible) == 0 {
 		return
 	}
-	var on []*kind
-	for range 2 + r.IntN(mostKindsOn-1) {
+	on := []*kind{opening}
+	for range 1 + r.IntN(mostKindsOn-1) {
 		on = append(on, possible[r.IntN(len(possible))])
 	}
 	if h.primaries > 5 && slices.Contains(possible, primariesFail) { // that is what so many nodes are for
@@ -153,6 +172,9 @@ func (h *history) drawRounds(r *rand.Rand, can abilities, allowed []*kind) {
 		var round []event
 		for range 1 + r.IntN(mostAtOnce) {
 			e := event{kind: on[r.IntN(len(on))], shard: r.IntN(h.primaries), chance: r.Uint64()}
+			if len(h.rounds)+len(round) == 0 {
+				e.kind = opening
+			}
 			e.other = (e.shard + 1 + r.IntN(h.primaries-1)) % h.primaries
 			if before := h.rounds; len(before) > 0 && r.IntN(2) == 0 { // hit a shard that has just changed
 				last := before[len(before)-1][0]

@@ -55,7 +55,7 @@ type roundScript struct {
 	failing     []int // shards whose primaries fail, besides those of the events
 	isCut       bool
 	disturbsBus bool
-	undo        []string
+	undo        []line
 	recovered   []func()
 }
 
@@ -124,9 +124,7 @@ func (s *script) endRound() {
 	if s.round.isCut {
 		s.do("all network faults are removed")
 	}
-	for _, text := range s.round.undo {
-		s.add(demand, "%s", text)
-	}
+	s.lines = append(s.lines, s.round.undo...)
 	s.add(demand, "the cluster recovers, and nodes %s are made its primaries", list(s.primary))
 	for _, write := range s.round.recovered {
 		write()
@@ -267,7 +265,7 @@ func (s *script) last(timeouts int) { s.round.lasts = max(s.round.lasts, timeout
 
 // undo adds a step at the end of the round.
 func (s *script) undo(format string, args ...any) {
-	s.round.undo = append(s.round.undo, fmt.Sprintf(format, args...))
+	s.round.undo = append(s.round.undo, line{role: demand, text: fmt.Sprintf(format, args...)})
 }
 
 func (s *script) need(abilities ...string) {

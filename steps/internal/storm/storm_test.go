@@ -87,7 +87,7 @@ func TestShrinksToWhatMatters(t *testing.T) {
 			return "an audit", true // a stall does not excuse a loss
 		}
 		return "", false
-	}}, 60)
+	}}, 120)
 	if code, _ := s.Verdict(); code != reports.ExitUnexpected || len(s.Findings) != 1 {
 		t.Fatalf("exit code %d with %d findings", code, len(s.Findings))
 	}
@@ -185,6 +185,21 @@ func TestEveryOperationMeetsEveryDamageLast(t *testing.T) {
 	}
 	if want := len(operations) * len(damages); len(met) != want {
 		t.Errorf("%d of %d pairs of an operation and a damage were drawn", len(met), want)
+	}
+}
+
+func TestAShortStormLeavesOutNoKind(t *testing.T) {
+	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
+	roomy := &history{primaries: 5, replicas: 2}
+	possible := slices.DeleteFunc(slices.Clone(kinds), func(k *kind) bool { return !k.isPossible(roomy, can) })
+	for seed := range uint64(50) {
+		opened := map[*kind]bool{}
+		for number := range possible {
+			opened[draw(seed, number+1, can, false, kinds).rounds[0][0].kind] = true
+		}
+		if len(opened) != len(possible) {
+			t.Errorf("seed %d: %d histories begin with only %d kinds", seed, len(possible), len(opened))
+		}
 	}
 }
 

@@ -97,7 +97,7 @@ func (t *topic) healthyView() (*cluster.View, error) {
 	err := t.EachView("every node", func(v *cluster.View) error {
 		if id := v.Own().ID; id != v.Of.ID { // it has lost its files, or was reset
 			v.Of.ID = id
-			v.Of.Epochs.Restarted()
+			v.Of.Epochs.Renamed()
 		}
 		views = append(views, v)
 		return nil

@@ -37,6 +37,7 @@ type lookout struct {
 	turn     int
 	looked   time.Time
 	doubted  *cluster.Member // the node that contradicted itself at the last look, or nil
+	doubt    string          // how
 	since    time.Time       // when it began to
 	failures map[[2]string]*failure
 	ended    map[string]time.Time // when each node was last killed, stopped or paused
@@ -113,10 +114,10 @@ func (l *lookout) Look() error {
 		return nil
 	}
 	defer func() { l.looked = time.Now() }()
-	m, since := l.doubted, l.since
+	m := l.doubted
 	if !slices.Contains(running, m) {
 		l.turn++
-		m, since = running[l.turn%len(running)], time.Now()
+		m, l.doubt = running[l.turn%len(running)], ""
 	}
 	if l.turn%len(running) == 0 {
 		if err := l.judgeFrames((*monitor.History).Breach); err != nil {
@@ -133,10 +134,15 @@ func (l *lookout) Look() error {
 		return err
 	}
 	contradiction := l.contradiction(v)
-	if contradiction == nil || began.Sub(since) >= l.NodeTimeout/lastingPart {
+	switch {
+	case contradiction == nil:
+		return nil
+	case contradiction.Error() != l.doubt: // several changes in a row may each fall between two answers
+		l.doubt, l.since = contradiction.Error(), time.Now()
+	case began.Sub(l.since) >= l.NodeTimeout/lastingPart:
 		return contradiction
 	}
-	l.doubted, l.since = m, since
+	l.doubted = m
 	return nil
 }
 
