@@ -814,6 +814,10 @@
         its own last write selected
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/networking.c
       fault: In Valkey 9.1, the replicas of the target of an atomic migration put its writes into the wrong database
+    - ids: [failure/channels/1]
+      because: The replica does not name its version on the second connection, so its primary writes the format of 7.2
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/replication.c
+      fault: In Valkey 9.1, dual-channel replication never succeeds if a field of a hash has a time to live
     - ids: [migration/closed/5]
       because: >-
         A primary replicates SETSLOT before it carries it out. A snapshot that begins in between has the open slot, and

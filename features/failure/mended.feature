@@ -32,3 +32,11 @@ Feature: Fixed bugs of replication
         | command     | reply       |
         | SET hello x | simple "OK" |
         | WAIT 1 4000 | integer 1   |
+
+    @id:failure/channels/1 @must @needs:config @cmd:cluster-replicate @cmd:hsetex
+    Scenario: A replica that asks for its snapshot on a second connection gets keys of the newest format too
+      Given a cluster of 1 primary and 1 node without slots
+      And "dual-channel-replication-enabled" is set to "yes" on every node
+      And "HSETEX hello EX 1000 FIELDS 1 field x" sent to node A gives integer 1
+      When a client sends "CLUSTER REPLICATE <A.id>" to node B
+      Then within 10 node timeouts the key count of node B is 1

@@ -41,6 +41,9 @@ func (h *History) Failover(o Outage) *Breach {
 	if len(declared) == 0 || len(elections) == 0 || elections[0].forced && elections[0].at.Before(declared[0].at) {
 		return nil
 	}
+	if last := h.lastSent[o.Primary]; last.After(o.Began) { // a node that is told to stop may wait for its replicas
+		o.Began = last
+	}
 	// Half a node timeout until a ping, a whole one until the suspicion, and half a one until the others hear of it.
 	if took, bound := declared[0].at.Sub(o.Began), 3*h.nodeTimeout; took > bound {
 		return late(ruleDetection, declared[0].from, "declared "+o.Primary+" failed", took, bound)

@@ -29,6 +29,7 @@ type History struct {
 	said     map[statement]bool
 	reigns   map[string]map[uint64]*reign // of each node, by its config epoch as a primary
 	restarts map[string]time.Time
+	lastSent map[string]time.Time
 }
 
 // frame is a frame, or one entry of its gossip.
@@ -71,7 +72,7 @@ type reign struct {
 // New starts the history of a cluster. names has its nodes by id.
 func New(names map[string]string, primaries int, nodeTimeout time.Duration) *History {
 	return &History{nodeTimeout: nodeTimeout, names: names, primaries: primaries, said: map[statement]bool{},
-		reigns: map[string]map[uint64]*reign{}, restarts: map[string]time.Time{}}
+		reigns: map[string]map[uint64]*reign{}, restarts: map[string]time.Time{}, lastSent: map[string]time.Time{}}
 }
 
 // Restarted records that a node starts again.
@@ -83,7 +84,7 @@ func (h *History) Add(seen bus.Seen) {
 	if f.IsLight() || seen.From == "" {
 		return
 	}
-	h.latest = seen.At
+	h.latest, h.lastSent[seen.From] = seen.At, seen.At
 	s := statement{from: seen.From, to: seen.To, dropped: seen.Dropped,
 		hasSlots: f.Flags&bus.FlagPrimary != 0 && len(f.Slots) > 0}
 	if h.names[f.Sender] != seen.From { // it was reset, and may know too few nodes to count a majority

@@ -130,6 +130,18 @@ func TestARestartedNodeMayForgetAnEpoch(t *testing.T) {
 	}
 }
 
+func TestAnOutageBeginsWithTheLastFrame(t *testing.T) {
+	s := newStage()
+	s.pass(10000)
+	s.send("A", "B", bus.Frame{})
+	s.pass(2000)
+	s.declare()
+	s.ask("A1", 7, "B", "C")
+	if b := s.Failover(Outage{Primary: "A", Began: began, Replicas: 1}); b != nil {
+		t.Errorf("%+v", b)
+	}
+}
+
 func TestFailoversAreJudgedByTheProtocolsDelays(t *testing.T) {
 	overtaken := func(s *stage) { s.ask("A1", 7); s.ask("B1", 8); s.claim("B1", "A1", 8, 8) }
 	for name, c := range map[string]struct {

@@ -45,7 +45,12 @@ func (s *script) idleCommands(e event) {
 	refused(primary, "REPLICATE <%s.id>", other)
 	refused(primary, "FORGET <%s.id>", primary)
 	refused(primary, "FAILOVER")
-	refused(primary, "RESET")
+	for group, owner := range s.owner {
+		if owner == e.shard && !s.doubtful[group] { // it has keys
+			refused(primary, "RESET")
+			break
+		}
+	}
 	if s.replicas > 0 {
 		replica := s.replica(e)
 		s.do(`"CLUSTER REPLICATE <%s.id>" sent to node %s gives simple "OK"`, primary, replica)

@@ -128,6 +128,7 @@ func drawCluster(r *rand.Rand, can abilities, control bool) history {
 	if h.isLarge() {
 		h.slots, h.twoDatabases, h.threads, h.secured, h.watched = 1, false, false, false, false
 	}
+	can = h.limit(can)
 	for _, o := range slices.Concat(options, appendOptions) {
 		if r.IntN(optionOneIn) == 0 && can[o.String()] && (h.appendOnly || slices.Contains(options, o)) {
 			h.options = append(h.options, o)
@@ -144,9 +145,12 @@ func (h *history) isLarge() bool { return h.primaries > 7 }
 
 // limit returns the abilities that the history may use.
 func (h *history) limit(can abilities) abilities {
+	can = maps.Clone(can)
 	if h.isLarge() {
-		can = maps.Clone(can)
 		can[canProxy] = false
+	}
+	if slices.Contains(h.load, withFieldExpiries) && !can[syncsFieldExpiries] {
+		can[channelOptions[0].String()] = false
 	}
 	return can
 }

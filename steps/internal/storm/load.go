@@ -16,21 +16,23 @@ type loadPart struct {
 
 const (
 	withExpiries      = "expiries"
+	withFieldExpiries = "field expiries"
 	withScripts       = "scripts"
 	withBlocked       = "blocked clients"
 	withSubscriptions = "subscriptions"
 )
 
 var loadParts = []loadPart{
-	{withExpiries, 3, ""}, {"field expiries", 2, "HSETEX"}, {withScripts, 2, ""}, {"streams", 3, "XREADGROUP"},
+	{withExpiries, 3, ""}, {withFieldExpiries, 2, "HSETEX"}, {withScripts, 2, ""}, {"streams", 3, "XREADGROUP"},
 	{"copies", 1, "DUMP"}, {withBlocked, 2, "BZPOPMIN"}, {withSubscriptions, 2, "SPUBLISH"},
 	{"reads from replicas", 2, "WAIT"},
 }
 
 // Abilities of the load that are no parts of it.
 const (
-	redirectsBlocked = "MOVED for blocked clients after a failover"
-	redirectsScripts = "MOVED for scripts"
+	redirectsBlocked   = "MOVED for blocked clients after a failover"
+	redirectsScripts   = "MOVED for scripts"
+	syncsFieldExpiries = "field expiries in a snapshot on a second connection"
 )
 
 // examineLoad completes the abilities for the load, after the probes. It leaves out what a release is known to fail
@@ -41,6 +43,7 @@ func (s *search) examineLoad(can abilities) {
 	can[withSubscriptions] = can[withSubscriptions] && s.player.Lacks(canReadBus) == "" // it carries the messages
 	can[redirectsBlocked] = passes("migration/blocked/4")
 	can[canMoveDatabases] = can[canMoveDatabases] && passes("atomic/changes/7") && passes("atomic/replicas/5")
+	can[syncsFieldExpiries] = passes("failure/channels/1")
 	can[canCount] = s.player.Lacks(canCount) == ""
 }
 

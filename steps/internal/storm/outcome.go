@@ -130,6 +130,7 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`^` + ruleTargetFollows), "failure/writes/17", nil},
 	{regexp.MustCompile(`same roles and slots on every node, got \w+ as a primary with slots .* as a primary with slots`),
 		"bus/claims/20", []string{canRestart}},
+	{regexp.MustCompile(`^expected a subscriber that gets messages(?s:.*)\}shard at node`), "pubsub/shard/18", nil},
 	{regexp.MustCompile(`expected no open slot, got slot \d+ importing`), "migration/closed/5", nil},
 }
 

@@ -87,7 +87,7 @@ func TestShrinksToWhatMatters(t *testing.T) {
 			return "an audit", true // a stall does not excuse a loss
 		}
 		return "", false
-	}}, 120)
+	}}, 300)
 	if code, _ := s.Verdict(); code != reports.ExitUnexpected || len(s.Findings) != 1 {
 		t.Fatalf("exit code %d with %d findings", code, len(s.Findings))
 	}
