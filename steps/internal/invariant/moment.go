@@ -65,7 +65,8 @@ func describesNodesAlike(ctx context.Context, v *cluster.View) error {
 	for _, l := range v.Lines {
 		slot, isInSlots := inSlots[l.ID]
 		shard, isInShards := inShards[l.ID]
-		_, primaryIsInSlots := inSlots[l.PrimaryID]
+		followsAnOwner := slices.ContainsFunc(entries,
+			func(e wire.SlotEntry) bool { return len(e.Nodes) > 0 && e.Nodes[0].ID == l.PrimaryID })
 		switch {
 		case isInSlots && slot.Port != l.Port:
 			return differs(l, "port %d in CLUSTER SLOTS, and %d in CLUSTER NODES", slot.Port, l.Port)
@@ -79,7 +80,7 @@ func describesNodesAlike(ctx context.Context, v *cluster.View) error {
 			return differs(l, "host name %q in CLUSTER SHARDS, and %q in CLUSTER NODES", shard.Hostname, l.Hostname)
 		case isInShards && strings.HasPrefix(shard.Health, "fail") != l.HasFlag("fail"):
 			return differs(l, "health %q in CLUSTER SHARDS, and %v in CLUSTER NODES", shard.Health, l.Flags)
-		case isInShards && primaryIsInSlots && l.PrimaryID != "" && isInSlots != (shard.Health == "online"):
+		case isInShards && followsAnOwner && l.PrimaryID != "" && isInSlots != (shard.Health == "online"):
 			return differs(l, "health %q in CLUSTER SHARDS, and CLUSTER SLOTS %s it", shard.Health,
 				map[bool]string{true: "lists", false: "does not list"}[isInSlots])
 		}

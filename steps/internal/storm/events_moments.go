@@ -153,7 +153,7 @@ func (s *script) interruptedHandover(e event) {
 		return
 	}
 	doomed, moment := t.target, pick(e, "moment", atClaim, atSave(e))
-	if e.number("source", 2) == 0 {
+	if e.number("source", 2) == 0 && s.can[canDropKeys] { // or an old snapshot would keep the slot open
 		doomed, moment = t.source, atSave(e)
 	}
 	s.do("slot %d is migrating from node %s to node %s", t.first, t.source, t.target)

@@ -152,8 +152,9 @@ func (s *script) lend(t transfer, sourceFirst bool) {
 		return
 	}
 	s.do("node %s migrates all keys of slot %d to node %s, 10 at a time", t.source, t.first, t.target)
-	s.do(`"CLUSTER SETSLOT %d NODE <%s.id>" sent to node %s gives simple "OK"`, t.first, t.target, t.source)
-	s.do("slot %d is assigned to node %s on every node", t.first, t.target)
+	for _, end := range []string{t.source, t.target} {
+		s.do(`"CLUSTER SETSLOT %d NODE <%s.id>" sent to node %s gives simple "OK"`, t.first, t.target, end)
+	}
 }
 
 func (s *script) atomicMove(e event) {
