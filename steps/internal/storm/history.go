@@ -102,8 +102,8 @@ func draw(seed uint64, number int, can abilities, control bool, allowed []*kind)
 	return h
 }
 
-// openingOf returns the kind of the first event of a history, or nil. The kinds take turns, so that a short storm leaves
-// out none.
+// openingOf returns the kind of the first event of a history, or nil. The kinds take turns, so that a short storm
+// leaves out none.
 func openingOf(seed uint64, number int, can abilities, control bool, allowed []*kind) *kind {
 	roomy := history{primaries: 5, replicas: 2}
 	if control {
