@@ -104,7 +104,7 @@ func (m protocol) clearAddress(p *Peer) {
 	m.setFlags(p, bus.FlagNoAddr, 0)
 	p.IP, p.Port, p.PlainPort, p.BusPort = "", 0, 0, 0
 	m.hangUp(p.outbound)
-	if !p.Failed() {
+	if m.options.LostIsFailed && !p.Failed() {
 		m.declareFailed(p) // its replicas may take over, and clients are not redirected to nowhere
 	}
 	m.changed()

@@ -57,9 +57,8 @@ type Options struct {
 	GossipPercent int
 	Noting        Noting // which events are logged
 	CountsNodes   bool   // CLUSTER INFO has the numbers of failed nodes and of bytes (Valkey 9.1)
+	LostIsFailed  bool   // a node at whose address another one replies is in FAIL (Valkey 8.1)
 	Seeded        bool   // the node has cluster-seeds, and is meant to be a member of their cluster
-	// Deprecated: A node at whose address another one replies is always in FAIL.
-	LostIsFailed bool
 	// replicas know the importing and migrating slots of their primary, which a failover keeps (Valkey 8)
 	ShardSlots   bool
 	BlacklistTTL clock.Millis // how long gossip cannot add a node again after CLUSTER FORGET
@@ -88,6 +87,7 @@ func DefaultOptions() Options {
 		ReplicaPingPeriod:     10000,
 		BlacklistTTL:          60_000,
 		StartupDelay:          2000,
+		LostIsFailed:          true,
 	}
 }
 

@@ -167,10 +167,8 @@ func VotesAnytime(o *config.Config) bool { return engine.VotesAnytime(o) }
 // CountsNodes reports whether CLUSTER INFO of the emulated release has the numbers of failed nodes and of bytes.
 func CountsNodes(o *config.Config) bool { return engine.CountsNodes(o) }
 
-// LostIsFailed reports whether nodes mark a node as failed when another one has its address.
-//
-// Deprecated: They always do.
-func LostIsFailed(*config.Config) bool { return true }
+// LostIsFailed reports whether a node with these options marks another as failed when a new one has its address.
+func LostIsFailed(o *config.Config) bool { return engine.LostIsFailed(o) }
 
 // ElectionDelay returns the default delay before a replica requests votes, that of the emulated release.
 func ElectionDelay(o *config.Config) clock.Millis { return engine.ElectionDelay(o) }

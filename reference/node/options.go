@@ -84,6 +84,7 @@ func clusterOptions(o *config.Config) cluster.Options {
 		ShardSlots:        command.ShardSlots(o),
 		CountsNodes:       command.CountsNodes(o),
 		GossipPercent:     int(o.Int("cluster-message-gossip-perc")),
+		LostIsFailed:      command.LostIsFailed(o),
 		Seeded:            o.String("cluster-seeds") != "",
 		Noting:            notingByLevel[o.String("loglevel")],
 	}

@@ -45,6 +45,12 @@ func VotesAnytime(o *config.Config) bool { return emulatesValkey(o, 801) }
 // CountsNodes reports whether CLUSTER INFO of the emulated release has the numbers of failed nodes and of bytes.
 func CountsNodes(o *config.Config) bool { return emulatesValkey(o, 901) }
 
+// LostIsFailed reports whether a node is marked as failed when another one has its address. It is, unless a release
+// without that is emulated.
+func LostIsFailed(o *config.Config) bool {
+	return o.String("compatibility") == "default" || emulatesValkey(o, 801)
+}
+
 // emulatesValkey reports whether the option compatibility names this release of Valkey or a later one.
 func emulatesValkey(o *config.Config, release int) bool {
 	d := dialects[o.String("compatibility")]
