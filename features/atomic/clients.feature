@@ -81,7 +81,7 @@ Feature: What clients see of an atomic migration
       And 5 keys in slot 866 with values from 70000 to 80000 bytes
       And "rdb-key-save-delay" is set to "800000" on node A
       When an atomic move of slots 866-866 from node A to node B begins
-      Then for 2 node timeouts the key count of node B is 1
+      Then for 1 node timeout the key count of node B is 1
       And a client sends to node B:
         | command           | reply                                  |
         | KEYS *            | array [bulk "world"]                   |

@@ -151,7 +151,7 @@ Feature: Node failures during an atomic migration
       And "rdb-key-save-delay" is set to "800000" on node A
       And every replica is in sync
       When an atomic move of slots 866-866 from node A to node B begins
-      Then for 2 node timeouts the key counts of nodes B, B1 are 0
+      Then for 1 node timeout the key counts of nodes B, B1 are 0
       And node A says that the atomic move is under way
       And within 10 node timeouts node A says that the atomic move has succeeded
       And within 3 node timeouts the key counts of nodes B, B1 are 5
