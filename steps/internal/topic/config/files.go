@@ -72,6 +72,7 @@ func (t *topic) editFile(name, file string, edit func(text string) string) error
 	if !is {
 		return &verdict.Unsupported{Reason: "the target cannot write files of a node"}
 	}
+	t.Reusable = false
 	before, err := editor.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("reading %s of node %s: %w", file, name, err)

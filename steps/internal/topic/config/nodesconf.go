@@ -46,6 +46,7 @@ func (t *topic) openConf(name string) (m *cluster.Member, conf string, writer ta
 	if conf, err = reader.NodesConf(); err != nil {
 		return nil, "", nil, fmt.Errorf("reading nodes.conf of node %s: %w", name, err)
 	}
+	t.Reusable = false
 	return m, conf, writer, nil
 }
 

@@ -73,6 +73,7 @@ func (t *topic) cutAppendOnlyFile(name string, count int) error {
 	if len(f.content) < count {
 		return verdict.InvalidStep("%s of node %s has only %d bytes", f.name, name, len(f.content))
 	}
+	t.Reusable = false
 	return f.files.WriteFile(f.name, f.content[:len(f.content)-count])
 }
 
@@ -89,6 +90,7 @@ func (t *topic) extendAppendOnlyFile(name string, table *godog.Table) error {
 		}
 		f.content = wire.AppendCommand(f.content, args...)
 	}
+	t.Reusable = false
 	return f.files.WriteFile(f.name, f.content)
 }
 
