@@ -32,7 +32,7 @@
     - {fixed: Redis 7.4.0, change: "#13055", fault: "accepts a frame from before a failover that arrives after it, and removes the slots from the new primary", noticed: [bus/successors/4], seen: Redis 7.0.15}
     - {fixed: Valkey 8.0.0, change: "#634", fault: "lets primaries without slots declare a node failed", noticed: [failure/detection/7], defect: slotless-declare-failure}
     - {fixed: Valkey 8.0.0, change: "#885", fault: "lets the replica with the greatest offset take over although the offset belongs to an older replication history", none: "needs two replication histories in one election"}
-    - {fixed: Valkey 8.0.5, change: "#1274", fault: "continues an election that has begun instead of the requested manual failover", noticed: [partition/frames/18], defect: second-handover-ignored}
+    - {fixed: Valkey 8.0.5, change: "#1274", fault: "continues an election that has begun instead of the requested manual failover", noticed: [partition/frames/18, failure/again/2], defect: second-handover-ignored}
     - {fixed: Valkey 8.1.0, change: "#1305", fault: "refuses to vote in a manual failover if it recently voted for a replica of the same primary", noticed: [bus/votes/14, failure/again/1], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 7.2.10, change: "#2178", fault: "always refuses to vote for a replica that knows an outdated epoch of its slots", noticed: [bus/votes/9, bus/votes/15, failure/outdated/1], seen: Valkey 9.1.0 without the fix}
     - {fixed: Valkey 8.1.0, change: "#1009", fault: "waits for the timeout of an election whose epoch another primary has claimed", noticed: [failure/overtaken, failure/votes/2], seen: Valkey 9.1.0 without the fix}

@@ -174,6 +174,11 @@
       because: The pause of two node timeouts between votes about one primary applies to manual failovers too
       source: https://github.com/valkey-io/valkey/pull/1305
       fault: Redis, and Valkey before 8.1, let a manual failover time out soon after another failover of the shard
+    - &reelected
+      ids: [failure/again/2]
+      because: A manual failover continues the last election of its replica, with the votes and the epoch of that one
+      source: https://github.com/valkey-io/valkey/pull/1274
+      fault: In Redis, and Valkey before 8.0.5, a replica that was elected a moment ago is promoted without votes, and demoted again
     - &untold
       ids: [bus/votes/15, failure/outdated/1/1]
       because: A primary that refuses a vote because of an outdated config epoch does not tell the replica the present one
@@ -309,6 +314,7 @@
       source: https://github.com/redis/redis/pull/12577
       fault: Redis 7.0 and 7.2 and Valkey 7.2 do not unsubscribe clients when a replica follows another primary
     - *unvoted
+    - *reelected
     - *untold
     - *outrun
     - *dismissed
@@ -391,6 +397,7 @@
       source: https://github.com/redis/redis/pull/13428
       fault: Redis 7.2.0 to 7.2.6 and 7.4.0 to 7.4.1 do not start when the shard of a replica differs from its primary's
     - *unvoted
+    - *reelected
     - *untold
     - *outrun
     - *dismissed
@@ -463,6 +470,7 @@
       source: https://github.com/redis/redis/pull/15094
       fault: Redis 7.4 to 8.6 crash when a transaction closes a subscriber of another slot
     - *unvoted
+    - *reelected
     - *untold
     - *outrun
     - *dismissed
@@ -507,6 +515,7 @@
     - *oldoffset
     - *killed
     - *unvoted
+    - *reelected
     - *untold
     - *outrun
     - *dismissed
@@ -568,6 +577,7 @@
       source: https://github.com/redis/redis/pull/14414
       otherwise: true
     - *unvoted
+    - *reelected
     - *untold
     - *outrun
     - *dismissed
@@ -601,6 +611,7 @@
     - *oldoffset
     - *deaf
     - *unvoted
+    - *reelected
     - *outrun
     - *dismissed
     - *unsaved
@@ -668,6 +679,7 @@
     - *otherslot
     - *othershard
     - *unvoted
+    - *reelected
     - *outrun
     - *dismissed
     - *unsaved

@@ -11,14 +11,14 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// A file can hold what no reply shows, so comparing the cluster's configuration is not enough.
+// A file can change what the pool does not compare.
 func TestANodeWithAnEditedFileIsNotReused(t *testing.T) {
 	const cases = 8
 	feature := "Feature: Reuse\n" + strings.Repeat(`@needs:kill @needs:restart @needs:nodes-conf-edit
-Scenario: The last vote is edited
+Scenario: The current epoch is edited
 Given 1 node that does not know any other
 When node A is killed
-And in nodes.conf of node A "lastVoteEpoch 0" is replaced by "lastVoteEpoch 9"
+And in nodes.conf of node A "currentEpoch 0" is replaced by "currentEpoch 9"
 And node A is restarted
 Then "PING" sent to node A gives simple "PONG"
 `, cases)

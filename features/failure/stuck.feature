@@ -95,6 +95,25 @@ Feature: Failovers that must not get stuck
         | CLUSTER FAILOVER       |
         | CLUSTER FAILOVER FORCE |
 
+    @id:failure/again/2 @must @needs:config @cmd:cluster-failover
+    Scenario: A replica that has won an election before holds a new one for CLUSTER FAILOVER
+      Given a cluster of 3 primaries with 1 replica each
+      And every replica is in sync
+      And "cluster-node-timeout" is set to "60000" on node A1
+      When a client sends "CLUSTER FAILOVER" to node A1
+      Then within 5 node timeouts every node lists A as a replica of A1
+      And within 10 node timeouts INFO replication on node A says:
+        | field              | value |
+        | master_link_status | up    |
+      When a client sends "CLUSTER FAILOVER" to node A
+      Then within 5 node timeouts every node lists A1 as a replica of A
+      And within 10 node timeouts INFO replication on node A1 says:
+        | field              | value |
+        | master_link_status | up    |
+      And for 2 node timeouts node B lists A as a primary
+      When a client sends "CLUSTER FAILOVER" to node A1
+      Then within 5 node timeouts every node lists A as a replica of A1
+
   Rule: Shards that fail together take turns, so that their elections do not split the votes
 
     @id:failure/turns/1 @must @needs:proxy @needs:puppet @needs:kill @needs:config

@@ -63,6 +63,7 @@ const (
 	canDropKeys     = "deletion of the keys of a lost slot from the append-only file, as since 7.2"
 	canUpgrade      = "a program that another can replace, as in mix:OLD+NEW"
 	announcesRoles  = "a pong to all nodes after each change of role"
+	electsAnew      = "a new election for each manual failover"
 	rewritesImports = "the keys of an atomic move in an append-only file of commands that is rewritten meanwhile"
 	// The reference refuses this.
 	canMoveDatabases = "atomic moves with keys in two databases"
@@ -161,6 +162,7 @@ func (s *search) examine(ctx context.Context) abilities {
 	can[canMoveAtOnce] = can[canMoveAtOnce] || can[canImport]
 	can[canPauseWrites] = can[canPauseWrites] && s.player.KnownFault("bus/dirty/3") == nil // it would crash every time
 	can[announcesRoles] = s.player.KnownFault("failure/news/1/1") == nil
+	can[electsAnew] = s.player.KnownFault("failure/again/2") == nil
 	can[rewritesImports] = s.player.KnownFault("atomic/restart/4/2") == nil
 	s.examineLoad(can)
 	return can

@@ -217,8 +217,16 @@ func (s *script) partition(e event) {
 }
 
 // failover demands nothing at once: voters may refuse for a while after an earlier election. The recovery repeats it.
+// outwaitElections lets the elections of the round before expire, on releases that would count their votes again.
+func (s *script) outwaitElections() {
+	if s.rounds > 0 && !s.can[electsAnew] {
+		s.wait(2)
+	}
+}
+
 func (s *script) failover(e event) {
 	replica := s.replica(e)
+	s.outwaitElections()
 	if s.mayStall(e, replica) {
 		s.last(1)
 	}

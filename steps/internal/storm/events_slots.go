@@ -229,6 +229,7 @@ func (s *script) demandCompletion(t transfer) {
 
 func (s *script) managedFailover(e event) {
 	replica := s.replica(e)
+	s.outwaitElections()
 	s.request(fmt.Sprintf("/cluster/nodes/<%s.id>/failover", replica), "")
 	s.add(premise, "the controller answers 202")
 	s.add(action, "within %d node timeouts the operation is completed", 2*patience)
