@@ -808,6 +808,10 @@
       because: A rewrite of the append-only file as commands leaves out the keys of slots that are being imported
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/aof.c
       fault: In Valkey 9.0 and 9.1, the target of an atomic migration can lose its keys at the next restart
+    - ids: [setup/aftermath/6]
+      because: CLUSTER RESET counts the keys that it deletes as changes, so it is written to the append-only file
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Valkey 9.0 and 9.1, a replica that was reset is reset again when it restarts
     - ids: [atomic/changes/5]
       because: While a slot is copied, the threads that write to clients mix up the changes that are sent to the target
       source: https://github.com/valkey-io/valkey/issues/4545
@@ -830,6 +834,10 @@
       because: The replica does not name its version on the second connection, so its primary writes the format of 7.2
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/replication.c
       fault: In Valkey 9.1, dual-channel replication never succeeds if a field of a hash has a time to live
+    - ids: [migration/closed/6]
+      because: A primary replicates SETSLOT only if one of its replicas is online, and a snapshot has the open slots
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Valkey 9.1, a slot that is closed during a full synchronization stays open on the replica
     - ids: [migration/closed/5]
       because: >-
         A primary replicates SETSLOT before it carries it out. A snapshot that begins in between has the open slot, and

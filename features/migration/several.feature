@@ -303,6 +303,25 @@ Feature: MIGRATE of several keys
       Then within 10 node timeouts every replica is in sync with its primary
       And CLUSTER NODES on node C1 shows no open slot
 
+    @id:migration/closed/6 @must @needs:config @needs:debug @cmd:cluster-setslot
+    Scenario: A slot that is closed while the only replica gets a snapshot is not open on that replica
+      Given a cluster of 3 primaries with 1 replica each
+      And keys "hello", "{hello}2", "{hello}3" hold "x"
+      And every replica is in sync
+      And slot 866 is migrating from node A to node B
+      And "rdb-key-save-delay" is set to "1000000" on node A
+      When a client sends to node A:
+        | command                  | reply       |
+        | DEBUG CHANGE-REPL-ID     | simple "OK" |
+        | CLIENT KILL TYPE replica | integer 1   |
+      Then within 5 node timeouts INFO replication on node A1 says:
+        | field                   | value |
+        | master_sync_in_progress | 1     |
+      When a client sends "CLUSTER SETSLOT 866 STABLE" to node A
+      And a client sends "CLUSTER SETSLOT 866 STABLE" to node B
+      Then within 10 node timeouts every replica is in sync with its primary
+      And CLUSTER NODES on node A1 shows no open slot
+
     @id:migration/closed/2 @must @cmd:cluster-delslots
     Scenario: A migrating slot is still migrating after CLUSTER DELSLOTS and ADDSLOTS
       Given a cluster of 3 primaries

@@ -151,7 +151,8 @@ func (s *script) replicaRejoins(e event) {
 // forgetAndReset makes the replica of an event a new node.
 func (s *script) forgetAndReset(e event) {
 	replica := s.replica(e)
-	if s.can.all(canKill, canWipe, canRestart) && s.maybe(e, "empty disk") {
+	resetsAgain := s.appendOnly && !s.can[resetsOnce]
+	if s.can.all(canKill, canWipe, canRestart) && (resetsAgain || s.maybe(e, "empty disk")) {
 		s.need(canKill, canWipe, canRestart)
 		s.do("node %s is killed", replica)
 		s.do("the other nodes forget node %s", replica)

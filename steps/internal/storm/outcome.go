@@ -132,6 +132,7 @@ var knownFaults = []struct {
 		"bus/claims/20", []string{canRestart}},
 	{regexp.MustCompile(`^expected a subscriber that gets messages(?s:.*)\}shard at node`), "pubsub/shard/18", nil},
 	{regexp.MustCompile(`expected no open slot, got slot \d+ importing`), "migration/closed/5", nil},
+	{regexp.MustCompile(`expected no open slot, got slot \d+ migrating`), "migration/closed/6", []string{canRestart}},
 }
 
 // knownFault returns the fault of the target's release that explains a failure, or nil.

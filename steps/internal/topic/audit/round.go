@@ -102,7 +102,11 @@ func (r *round) fault(kind, node string, isPrimary bool) {
 	if kind == "heal" || kind == "resume" || kind == "tear" {
 		return
 	}
-	if r.faulty = true; isPrimary {
+	r.faulty = true
+	if kind == "meet" { // which may replace the links between two nodes
+		return
+	}
+	if isPrimary {
 		r.shardOf(node).disturbed, r.disturbed[node] = true, true
 	}
 	if kind != "hold" && kind != "break" { // the bus goes on

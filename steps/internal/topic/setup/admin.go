@@ -30,6 +30,9 @@ func (t *topic) meets(name, other string) error {
 	if err != nil {
 		return err
 	}
+	if t.Auditor != nil {
+		t.Auditor.BeforeFault("meet", []string{name})
+	}
 	return t.NoAnswer(members[0], members[0].ExpectOK(t.Ctx, members[1].MeetArgs()...))
 }
 
