@@ -811,7 +811,7 @@
     - ids: [setup/aftermath/6]
       because: CLUSTER RESET counts the keys that it deletes as changes, so it is written to the append-only file
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
-      fault: In Valkey 9.0 and 9.1, a replica that was reset is reset again when it restarts
+      fault: In Valkey 9.0 and 9.1, a replica that was reset and has joined again can be reset once more by a restart
     - ids: [atomic/changes/5]
       because: While a slot is copied, the threads that write to clients mix up the changes that are sent to the target
       source: https://github.com/valkey-io/valkey/issues/4545

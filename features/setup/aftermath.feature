@@ -36,18 +36,22 @@ Feature: What is left of a node's configuration after it has changed and the nod
         | cluster_my_epoch       | 0     |
         | cluster_current_epoch  | 0     |
 
-    @id:setup/aftermath/6 @must @needs:append-only @needs:restart @cmd:cluster-reset @cmd:cluster-set-config-epoch
-    Scenario: A replica that was reset is not reset again by its append-only file
+    @id:setup/aftermath/6 @must @since:7.0 @needs:append-only @needs:config @needs:restart @cmd:cluster-reset
+    Scenario: A replica that was reset and has joined again is still a replica after a restart
+      It restarts before its full synchronization, which would replace its append-only file.
+
       Given a cluster of 3 primaries with 1 replica each
       And key "hello" holds "x"
       And every replica is in sync
+      And "repl-diskless-sync-delay" is set to "3" on node A
       When the other nodes forget node A1
       And "CLUSTER RESET HARD" sent to node A1 gives simple "OK"
-      And "CLUSTER SET-CONFIG-EPOCH 77" sent to node A1 gives simple "OK"
+      And node A1 meets node A
+      And node A1 is told to replicate node A as soon as it knows it
       And node A1 is restarted
-      Then CLUSTER INFO on node A1 says:
-        | field            | value |
-        | cluster_my_epoch | 77    |
+      Then INFO replication on node A1 says:
+        | field | value |
+        | role  | slave |
 
   Rule: A reset closes open slots, and leaves settings and the node's own epoch
 
