@@ -200,6 +200,11 @@ func (s *script) abortedAtomicMove(e event) {
 	}
 	s.undo("%s", fastOption.step("node "+t.source))
 	s.doubtful[t.group] = true
+	if s.can[canImport] { // Redis keeps the task for another attempt, and refuses SETSLOT meanwhile
+		s.round.recovered = append(s.round.recovered, func() {
+			s.do(`a client sends "CLUSTER MIGRATION CANCEL ALL" to node %s`, s.primary[t.from])
+		})
+	}
 }
 
 // request starts an operation. A controller may refuse one for its risks, or because its view is out of date.
