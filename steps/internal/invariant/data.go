@@ -133,12 +133,24 @@ func dataProblem(w *world.World, inspectors []inspector) error {
 			continue
 		}
 		if primary := all[w.Cluster.NameOf(d.v.Own().PrimaryID)]; primary != nil && !primary.replica && d.synced {
-			if err := matchesPrimary(d, primary); err != nil {
+			if err := matchesPrimary(readTogether(w, d, primary)); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// readTogether reads a replica and its primary again if their offsets differ. Reading a whole cluster can take longer
+// than the time between two pings of a primary, each of which moves the offset.
+func readTogether(w *world.World, replica, primary *nodeData) (_, _ *nodeData) {
+	const tries = 3
+	for try := 0; try < tries && replica.offset != primary.offset; try++ {
+		if p, r := readData(w, primary.inspector), readData(w, replica.inspector); p != nil && r != nil {
+			replica, primary = r, p
+		}
+	}
+	return replica, primary
 }
 
 // readData reads a node's keys and replication state, or returns nil if it refuses.
