@@ -64,6 +64,7 @@ const (
 	canUpgrade      = "a program that another can replace, as in mix:OLD+NEW"
 	announcesRoles  = "a pong to all nodes after each change of role"
 	electsAnew      = "a new election for each manual failover"
+	takesTurns      = "elections of several shards that do not collide"
 	resetsOnce      = "an append-only file without CLUSTER RESET"
 	rewritesImports = "the keys of an atomic move in an append-only file of commands that is rewritten meanwhile"
 	// The reference refuses this.
@@ -164,6 +165,7 @@ func (s *search) examine(ctx context.Context) abilities {
 	can[canPauseWrites] = can[canPauseWrites] && s.player.KnownFault("bus/dirty/3") == nil // it would crash every time
 	can[announcesRoles] = s.player.KnownFault("failure/news/1/1") == nil
 	can[electsAnew] = s.player.KnownFault("failure/again/2") == nil
+	can[takesTurns] = s.player.KnownFault("failure/votes/2") == nil
 	can[resetsOnce] = s.player.KnownFault("setup/aftermath/6") == nil
 	can[rewritesImports] = s.player.KnownFault("atomic/restart/4/2") == nil
 	s.examineLoad(can)

@@ -60,6 +60,9 @@ func (s *script) primariesFail(e event) {
 	if s.canWatchBus() && s.maybe(e, "collision") { // a candidate does not hear in time of the epoch of another
 		s.cut("auth-req frames from every node to every node take a quarter of a node timeout longer")
 	}
+	if s.has[slowClock] && !s.can[takesTurns] { // one tick would swallow the random delays, so they collide for ever
+		s.set(fastClock, "every node")
+	}
 	s.need(canKill, canRestart)
 	s.do("nodes %s are killed together", list(names))
 	s.round.extra = lostElection * len(names)

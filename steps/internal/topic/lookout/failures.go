@@ -12,6 +12,7 @@ import (
 type failure struct {
 	well   time.Time // when it was asked and did not mark it
 	marked bool      // it has marked it since
+	epoch  uint64    // the primary's config epoch then; with another one, it may have been a replica in between
 }
 
 const ruleUndo = "a primary with slots stays marked as failed for two node timeouts, so that a replica can take over"
@@ -29,12 +30,12 @@ func (l *lookout) keepsFailures(v *cluster.View, asked time.Time) error {
 			if before != nil {
 				before.marked = true
 			}
-		case before != nil && before.marked && time.Since(before.well) < 2*l.NodeTimeout:
+		case before != nil && before.marked && before.epoch == line.ConfigEpoch && time.Since(before.well) < 2*l.NodeTimeout:
 			return &verdict.Violation{Node: v.Of.Name, Rule: ruleUndo, Text: fmt.Sprintf(
 				"node %s has marked %s as failed and taken that back, both within %s", v.Of.Name, name,
 				time.Since(before.well).Round(time.Millisecond))}
 		default:
-			l.failures[pair] = &failure{well: asked}
+			l.failures[pair] = &failure{well: asked, epoch: line.ConfigEpoch}
 		}
 	}
 	return nil
