@@ -23,7 +23,7 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
 CONCURRENT = . ./reference ./reference/server ./reference/cli ./reference/control/... ./internal/faultapi ./steps/... ./compose/... ./bench/... ./reports/...
 
 # The slowest packages start first, so that no processor is idle at the end. Their tests mostly wait, so several run at a time.
-SLOW = ./steps/check ./steps/cli ./steps ./reference/control ./reference/control/server ./reference/server ./conformance ./docs
+SLOW = ./steps/check ./steps/cli ./steps ./reference/control ./compose/rediscluster ./internal/faultapi ./reference/control/server ./reference/server ./conformance ./docs
 
 # `make cover` tests these.
 PROTOCOL = slot|bus|nodesconf|cluster|migration|replication|sim
@@ -137,9 +137,7 @@ linux:
 	CGO_ENABLED=0 GOOS=linux $(GO) build -trimpath -ldflags='-s -w' -o $(LINUX) .
 
 image: ## build the container image clusterspec/reference
-	rm -rf bin/image && mkdir -p bin/image/data
-	CGO_ENABLED=0 GOOS=linux $(GO) build -trimpath -ldflags='-s -w' -o bin/image/clusterspec ./internal/cmd/clusterspec-cluster
-	docker build --tag clusterspec/reference --file compose/reference.Dockerfile bin/image
+	GO="$(GO)" .ci/image clusterspec/reference
 
 bench-image: linux ## build the container image clusterspec/bench, for compose/bench.compose.yaml
 	rm -rf bin/bench-image && mkdir -p bin/bench-image

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"runtime/debug"
 	"time"
@@ -14,6 +15,9 @@ import (
 
 	"github.com/clusterspec/clusterspec/bench"
 	"github.com/clusterspec/clusterspec/compose/access"
+	"github.com/clusterspec/clusterspec/compose/faultclient"
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/compose/usage"
 	"github.com/clusterspec/clusterspec/docs/protocol"
 	"github.com/clusterspec/clusterspec/internal/faultapi"
@@ -58,7 +62,7 @@ func newRoot(args []string) *cobra.Command {
 		stepscli.Explain(), stepscli.Diff(), stepscli.Merge(), stepscli.Repro(version()),
 		stepscli.Init(version()), stepscli.Badge(), stepscli.Storm(version(), simulate),
 		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
-		referencecli.Node(), faultapi.Cluster(checked.Beside),
+		referencecli.Node(), faultapi.Cluster(checked.Beside, parseTarget),
 		checked.Command(version(), access.Lend), checked.Ctl(access.Lend),
 		protocol.Command(), versionCommand(),
 	)
@@ -66,6 +70,12 @@ func newRoot(args []string) *cobra.Command {
 	usage.WrapHelp(root)
 	root.SetArgs(args)
 	return root
+}
+
+// parseTarget passes the kinds of target to `cluster start`, which does without them in the image.
+func parseTarget(text string) (target.Target, error) {
+	_, t, err := catalog.ParseNamed(text, target.Env{})
+	return t, err
 }
 
 // simulate passes the reference's storm in virtual time to the command of the harness.
@@ -97,8 +107,9 @@ func exitCode(err error, parsed bool) int {
 	fmt.Fprintln(os.Stderr, "clusterspec:", access.Hide(err.Error())) // it may contain a URL with a password
 	var exit *reports.ExitError
 	var usage *steps.UsageError
+	var refused *faultclient.Error
 	switch {
-	case !parsed, errors.As(err, &usage):
+	case !parsed, errors.As(err, &usage), errors.As(err, &refused) && refused.Status == http.StatusBadRequest:
 		return reports.ExitUsage
 	case errors.As(err, &exit):
 		return exit.Code

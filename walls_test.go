@@ -20,6 +20,9 @@ const module = "github.com/clusterspec/clusterspec"
 // controlPlane is the control plane, which manages any cluster and shares no code with one.
 const controlPlane = "reference/control"
 
+// faultServiceShares lists the packages that the reference shares with internal/faultapi.
+var faultServiceShares = []string{"internal/gateway", "internal/httpguard"}
+
 // pkg is what `go list` tells of a package of ours.
 type pkg struct {
 	ImportPath string
@@ -39,6 +42,12 @@ func TestWalls(t *testing.T) {
 				t.Errorf("%s imports %s: the harness must not import the reference", path, own)
 			}
 			skipsTests := path == "reference/oracle" && own == "internal/needs"
+			if slices.Contains(faultServiceShares, own) {
+				if isJudge(path) {
+					t.Errorf("%s imports %s: the harness shares no code with the reference", path, own)
+				}
+				continue
+			}
 			if isOurs && within(path, "reference") && !within(own, "reference") && !skipsTests {
 				t.Errorf("%s imports %s: the reference stands alone", path, own)
 			}
@@ -59,6 +68,30 @@ func TestWalls(t *testing.T) {
 		}
 		if isPure(path) {
 			noClocksNorGoroutines(t, p)
+		}
+	}
+}
+
+// TestWhatIsImportedStaysSmall: what applications import or run in their tests has neither harness nor controller.
+func TestWhatIsImportedStaysSmall(t *testing.T) {
+	controller := []string{module + "/" + controlPlane, "go.etcd.io", "github.com/redis"}
+	harness := []string{module + "/steps", module + "/bench", module + "/reports", module + "/features",
+		"github.com/cucumber"}
+	for path, others := range map[string][]string{
+		"./reference":                        {module + "/compose", "github.com/testcontainers"},
+		"./compose/rediscluster":             {module + "/reference", module + "/compose/wire"},
+		"./compose/faultclient":              {module + "/reference", "github.com/testcontainers"},
+		"./internal/cmd/clusterspec-cluster": {"github.com/testcontainers"},
+	} {
+		out, err := exec.Command("go", "list", "-deps", path).Output()
+		if err != nil {
+			t.Fatalf("listing what %s imports: %v", path, err)
+		}
+		for imported := range strings.FieldsSeq(string(out)) {
+			isInside := func(folder string) bool { return within(imported, folder) }
+			if slices.ContainsFunc(slices.Concat(controller, harness, others), isInside) {
+				t.Errorf("%s compiles %s", path, imported)
+			}
 		}
 	}
 }

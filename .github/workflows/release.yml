@@ -2,10 +2,30 @@ name: Release
 on:
   push:
     tags: ["v*"]
-permissions:
-  contents: write
 jobs:
+  image:
+    permissions:
+      contents: read
+      packages: write
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - name: Publish the image for amd64 and arm64
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          .ci/publish-image "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/reference" "$GITHUB_REF_NAME"
   archives:
+    permissions:
+      contents: write
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:

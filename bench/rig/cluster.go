@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/forming"
 )
 
 // Shape is a cluster to be formed. The first nodes are primaries, which share the slots evenly. The first replica of
@@ -65,111 +66,8 @@ func StartCluster(ctx context.Context, spec string, shape Shape) (_ *Server, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, formingLimit)
 	defer cancel()
-	if err := s.form(ctx, shape); err != nil {
+	if err := forming.Form(ctx, s.Cluster, shape.parts()); err != nil {
 		return nil, fmt.Errorf("forming a cluster of %d nodes of %s: %w", s.Nodes, s.Spec, err)
 	}
 	return s, nil
-}
-
-// form sets epochs and slots, introduces the nodes, and assigns replicas. Then it waits until all nodes are ready.
-func (s *Server) form(ctx context.Context, shape Shape) error {
-	isReady := func(ctx context.Context, addr string) error { return s.isReady(ctx, addr, shape) }
-	if target.IsGiven(s.Cluster) {
-		return s.Until(ctx, isReady)
-	}
-	for i, addr := range s.Addrs {
-		// makes the first snapshot start at once; servers that do not know the option refuse it
-		_, _ = target.Ask(ctx, addr, "CONFIG", "SET", "repl-diskless-sync-delay", "0")
-		if err := Do(ctx, addr, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); err != nil {
-			return err
-		}
-		if i < shape.Primaries {
-			if err := Do(ctx, addr, addSlots(shape.Slots(i))...); err != nil {
-				return err
-			}
-		}
-	}
-	for i, node := range s.Cluster.Nodes() {
-		for _, other := range s.Cluster.Nodes()[:i] {
-			if err := Do(ctx, node.Addr(), meet(other)...); err != nil {
-				return err
-			}
-		}
-	}
-	if err := s.Until(ctx, s.knowsAll); err != nil {
-		return err
-	}
-	for i, addr := range s.Addrs[shape.Primaries : s.Nodes-shape.Spares] {
-		id, err := Text(ctx, s.Addrs[i%shape.Primaries], "CLUSTER", "MYID")
-		if err != nil {
-			return err
-		}
-		if err := Do(ctx, addr, "CLUSTER", "REPLICATE", id); err != nil {
-			return err
-		}
-	}
-	return s.Until(ctx, isReady)
-}
-
-// addSlots returns the ADDSLOTS command, which every version knows.
-func addSlots(r wire.SlotRange) []string {
-	args := []string{"CLUSTER", "ADDSLOTS"}
-	for slot := r.From; slot <= r.To; slot++ {
-		args = append(args, strconv.Itoa(slot))
-	}
-	return args
-}
-
-func meet(n target.Node) []string {
-	host, port, _ := SplitAddr(n.Addr())
-	args := []string{"CLUSTER", "MEET", host, strconv.Itoa(port)}
-	if n.BusPort() != port+target.BusPortOffset {
-		args = append(args, strconv.Itoa(n.BusPort()))
-	}
-	return args
-}
-
-// knowsAll returns an error unless a node knows all others.
-func (s *Server) knowsAll(ctx context.Context, addr string) error {
-	text, err := Text(ctx, addr, "CLUSTER", "NODES")
-	if err != nil {
-		return err
-	}
-	lines, err := wire.Lenient.Nodes(text)
-	if err != nil {
-		return err
-	}
-	known := 0
-	for _, l := range lines {
-		if !l.HasFlag("handshake") {
-			known++
-		}
-	}
-	if known != s.Nodes {
-		return fmt.Errorf("%s knows %d nodes of %d", addr, known, s.Nodes)
-	}
-	return nil
-}
-
-// isReady returns why a node is not ready.
-func (s *Server) isReady(ctx context.Context, addr string, shape Shape) error {
-	info, err := Info(ctx, addr, "CLUSTER", "INFO")
-	if err != nil {
-		return err
-	}
-	if info["cluster_state"] != "ok" || info["cluster_size"] != strconv.Itoa(shape.Primaries) {
-		return fmt.Errorf("%s has cluster_state %q and cluster_size %q", addr, info["cluster_state"],
-			info["cluster_size"])
-	}
-	replication, err := Info(ctx, addr, "INFO", "replication")
-	if err != nil {
-		return err
-	}
-	if replication["role"] == "slave" && replication["master_link_status"] != "up" {
-		return fmt.Errorf("the replica %s has no link to its primary", addr)
-	}
-	if n := replication["connected_slaves"]; replication["role"] == "master" && n != strconv.Itoa(shape.Replicas) {
-		return fmt.Errorf("the primary %s has %s replicas of %d", addr, n, shape.Replicas)
-	}
-	return nil
 }

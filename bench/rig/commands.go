@@ -2,14 +2,11 @@ package rig
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"strconv"
-	"strings"
-	"time"
 
-	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/forming"
 )
 
 // Commands that a measurement sends besides its load, on connections of their own.
@@ -22,29 +19,16 @@ func Do(ctx context.Context, addr string, args ...string) error {
 
 // Text returns the reply to a command as text.
 func Text(ctx context.Context, addr string, args ...string) (string, error) {
-	reply, err := target.Ask(ctx, addr, args...)
-	if err != nil {
-		return "", err
-	}
-	if reply.IsError() {
-		return "", refusal(addr, args, reply)
-	}
-	return reply.Text, nil
+	return forming.Text(ctx, addr, args...)
 }
 
 // DemandOn sends a command on a connection and returns the reply. An error reply is an error.
 func DemandOn(ctx context.Context, at *wire.Conn, args ...string) (wire.Value, error) {
 	reply, err := at.Do(ctx, args...)
 	if err == nil && reply.IsError() {
-		err = refusal(at.Addr(), args, reply)
+		err = forming.Refusal(at.Addr(), args, reply)
 	}
 	return reply, err
-}
-
-func refusal(addr string, args []string, reply wire.Value) error {
-	const shown = 4 // words of a long command in an error
-	return fmt.Errorf("%s failed with %s at %s", strings.Join(args[:min(shown, len(args))], " "),
-		reply.Brief(), addr)
 }
 
 // Info returns the fields of INFO or CLUSTER INFO.
@@ -55,9 +39,6 @@ func Info(ctx context.Context, addr string, args ...string) (map[string]string, 
 	}
 	return wire.ParseInfo(text), nil
 }
-
-// pollInterval is the time between two checks of a node.
-const pollInterval = 10 * time.Millisecond
 
 // Until polls every node until check returns no error.
 func (s *Server) Until(ctx context.Context, check func(ctx context.Context, addr string) error) error {
@@ -71,23 +52,7 @@ func (s *Server) Until(ctx context.Context, check func(ctx context.Context, addr
 
 // Poll repeats try until it returns no error or ctx ends. It then returns the last error of an attempt that ctx has not
 // cut off, if there is one.
-func Poll(ctx context.Context, try func(context.Context) error) error {
-	var last error
-	for {
-		err := try(ctx)
-		if err == nil {
-			return nil
-		}
-		if last == nil || ctx.Err() == nil {
-			last = err
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%w (%w)", last, context.Cause(ctx))
-		case <-time.After(pollInterval):
-		}
-	}
-}
+func Poll(ctx context.Context, try func(context.Context) error) error { return forming.Poll(ctx, try) }
 
 // SplitAddr splits host:port.
 func SplitAddr(addr string) (host string, port int, err error) {

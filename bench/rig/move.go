@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/forming"
 )
 
 // Mover moves slots between two primaries with the commands that redis-cli uses, but without its checks.
@@ -125,7 +126,7 @@ func (m *Mover) migrate(ctx context.Context, args []string) (wire.Value, error) 
 	reply, err := m.from.Receive(ctx)
 	m.Migrating += time.Since(begun)
 	if err == nil && reply.IsError() {
-		err = refusal(m.from.Addr(), args, reply)
+		err = forming.Refusal(m.from.Addr(), args, reply)
 	}
 	return reply, err
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/forming"
 )
 
 // resolve parses a target, and returns the name that the user gave it, if any. The reference runs as a process of its
@@ -183,7 +184,7 @@ func servesKeys(ctx context.Context, addr string) bool {
 
 // serveAllSlots assigns all slots to a single node, and waits until cluster_state is ok.
 func serveAllSlots(ctx context.Context, addr string) error {
-	if err := Do(ctx, addr, addSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
+	if err := Do(ctx, addr, forming.AddSlots(wire.SlotRange{From: 0, To: wire.Slots - 1})...); err != nil {
 		return err
 	}
 	return awaitStateOK(ctx, addr)

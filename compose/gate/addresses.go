@@ -17,14 +17,23 @@ type translator struct {
 	ports map[string]string // of the gates, by the address of their node, and by its port alone
 }
 
-func (g *Gates) translator(host string) translator {
+func (g *Gates) translator(client net.Conn) translator {
+	t := translator{ports: map[string]string{}}
+	if t.host, _, _ = net.SplitHostPort(client.LocalAddr().String()); g.options.Announce != nil {
+		t.host = g.options.Announce(client)
+	}
+	announced := map[string]int{}
 	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	t := translator{host: host, ports: map[string]string{}}
 	for _, one := range g.gates {
-		host, port, _ := net.SplitHostPort(one.node)
-		t.ports[host+":"+port] = strconv.Itoa(one.announced.port)
-		t.ports[port] = strconv.Itoa(one.announced.port)
+		announced[one.node] = one.announced.port
+	}
+	g.mutex.Unlock()
+	for node, told := range announced {
+		if g.options.AnnouncePort != nil {
+			told = g.options.AnnouncePort(client, told)
+		}
+		host, port, _ := net.SplitHostPort(node)
+		t.ports[host+":"+port], t.ports[port] = strconv.Itoa(told), strconv.Itoa(told)
 	}
 	return t
 }

@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// Fault is something that happens to matching requests. Exactly one of Error, Drop, LoseReply and Delay should be set.
+// Fault is something that happens to matching requests. Exactly one of Error, Drop, LoseReply, Delay and Stall should
+// be set.
 type Fault struct {
-	// Node is the node that gets the request; empty: any.
+	// Node is the node that gets the request, by its own address or that of its gate; empty: any.
 	Node string
 	// Command is a command name in any case; empty: any, apart from those about the connection and the cluster.
 	Command string
@@ -17,6 +18,8 @@ type Fault struct {
 	// Times limits the number of hits; 0: unlimited. For limits the time after the first hit; 0: unlimited.
 	Times int
 	For   time.Duration
+	// OnlyOpen spares the connections that are opened later.
+	OnlyOpen bool
 
 	// Error is the reply, without "-". The request is not executed.
 	Error string
@@ -26,21 +29,37 @@ type Fault struct {
 	// follow. For a request in a transaction, that is the reply to EXEC.
 	LoseReply bool
 	Delay     time.Duration
+	// Stall is Delay for the second half of the reply.
+	Stall time.Duration
 }
 
 // Injection is an active Fault.
 type Injection struct {
 	gates *Gates
 	fault Fault
+	nodes []string // none: all
+	last  int      // the number of the last connection before it
 	hits  int
 	first time.Time
 }
 
 // Inject adds a fault. If several match a request, the oldest one applies.
-func (g *Gates) Inject(f Fault) *Injection {
+func (g *Gates) Inject(f Fault) *Injection { return g.InjectAt(nil, f) }
+
+// InjectAt is Inject for several nodes, which share the hits. They are in addition to f.Node.
+func (g *Gates) InjectAt(nodes []string, f Fault) *Injection {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	i := &Injection{gates: g, fault: f}
+	i := &Injection{gates: g, fault: f, last: g.evaluation.Connections}
+	for _, node := range append([]string{f.Node}, nodes...) {
+		behind := slices.IndexFunc(g.gates, func(one *gate) bool { return g.addrOf(one.announced) == node })
+		if behind >= 0 {
+			node = g.gates[behind].node
+		}
+		if node != "" {
+			i.nodes = append(i.nodes, node)
+		}
+	}
 	g.injections = append(g.injections, i)
 	return i
 }
@@ -76,7 +95,7 @@ func (g *Gates) faultFor(e *Exchange) Fault {
 	defer g.mutex.Unlock()
 	g.injections = slices.DeleteFunc(g.injections, func(i *Injection) bool { return i.isOver(e.At) })
 	for _, i := range g.injections {
-		if i.fault.matches(e) {
+		if i.matches(e) {
 			if i.hits++; i.hits == 1 {
 				i.first = e.At
 			}
@@ -91,8 +110,10 @@ func (i *Injection) isOver(now time.Time) bool {
 		i.fault.For > 0 && i.hits > 0 && now.Sub(i.first) >= i.fault.For
 }
 
-func (f *Fault) matches(e *Exchange) bool {
-	if f.Node != "" && f.Node != e.Node || f.Key != "" && !slices.Contains(e.Request[1:], f.Key) {
+func (i *Injection) matches(e *Exchange) bool {
+	f := &i.fault
+	if len(i.nodes) > 0 && !slices.Contains(i.nodes, e.Node) || f.OnlyOpen && e.Connection > i.last ||
+		f.Key != "" && !slices.Contains(e.Request[1:], f.Key) {
 		return false
 	}
 	if f.Command == "" {

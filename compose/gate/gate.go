@@ -29,6 +29,8 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+
+	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
 // Options say where gates listen, and how they reach their nodes. The zero value takes free ports of 127.0.0.1.
@@ -39,10 +41,14 @@ type Options struct {
 	Ports []int
 	// Announce returns the host that a client is told; nil: the one to which it has connected.
 	Announce func(client net.Conn) string
+	// AnnouncePort returns the port that a client is told for that of a gate; nil: the same.
+	AnnouncePort func(client net.Conn, port int) int
 	// ClientTLS is for connections from clients, and NodeTLS for those to nodes; nil: plain text.
 	ClientTLS, NodeTLS *tls.Config
 	// Password lets the gates ask a node which commands only read. Clients log in by themselves.
 	Password string
+	// AlterTopology returns what a client gets for CLUSTER SLOTS, SHARDS or NODES; nil: the true reply.
+	AlterTopology func(Exchange) wire.Value
 	// Observe gets each request when its reply has come, or can no longer come. It must not call the gates.
 	Observe func(Exchange)
 }

@@ -33,7 +33,6 @@ type link struct {
 	gate         *gate
 	client, node net.Conn
 	number       int
-	host         string // that the client is told
 
 	replies chan heldReply
 	gone    chan struct{} // closed when nothing more is delivered
@@ -69,9 +68,6 @@ func (g *Gates) serve(one *gate, client net.Conn) {
 	defer node.Close()
 	l := &link{gates: g, gate: one, client: client, node: node, gone: make(chan struct{}),
 		replies: make(chan heldReply, mostHeldReplies)}
-	if l.host, _, _ = net.SplitHostPort(client.LocalAddr().String()); g.options.Announce != nil {
-		l.host = g.options.Announce(client)
-	}
 	defer context.AfterFunc(g.ctx, func() { l.hangUp(); node.Close() })()
 	g.mutex.Lock()
 	g.evaluation.Connections++
@@ -138,6 +134,8 @@ func (l *link) passRequests() {
 			r.Lost = true
 			l.gates.record(&r.Exchange)
 			return
+		case r.fault.Error != "" && r.Command() == "exec":
+			raw = wire.AppendCommand(nil, "DISCARD") // a refused EXEC ends its transaction
 		case r.fault.Error != "":
 			raw = refusal
 		case state.inTransaction && r.fault != Fault{}:
@@ -183,14 +181,18 @@ func (l *link) readReplies() {
 			return
 		}
 		if r := l.requestOf(reply, &subscribed); r != nil {
-			if r.fault.Delay > 0 {
-				due = time.Now().Add(r.fault.Delay)
+			before := due
+			if late := max(r.fault.Delay, r.fault.Stall); late > 0 {
+				due = time.Now().Add(late)
 			}
 			if lost = lost || r.fault.LoseReply; time.Now().Before(due) {
 				r.Due = due
 			}
 			r.Lost = lost || l.isGone()
-			raw = l.answer(r, reply, raw)
+			if raw = l.answer(r, reply, raw); r.fault.Stall > 0 && !lost {
+				l.hold(heldReply{raw[:len(raw)/2], before})
+				raw = raw[len(raw)/2:]
+			}
 		}
 		if lost {
 			raw = nil
@@ -205,7 +207,10 @@ func (l *link) answer(r *request, reply wire.Value, raw []byte) []byte {
 		reply = wire.Value{Kind: wire.Error, Text: strings.Join(strings.Fields(r.fault.Error), " ")}
 	}
 	if r.Reply = reply; r.fault.Error != "" || namesNodes(&r.Exchange) {
-		r.Reply = l.gates.translator(l.host).reply(&r.Exchange)
+		r.Reply = l.gates.translator(l.client).reply(&r.Exchange)
+		if alter := l.gates.options.AlterTopology; alter != nil && r.AsksForTopology() {
+			r.Reply = alter(r.Exchange)
+		}
 		raw = appendValue(nil, r.Reply)
 	}
 	l.gates.record(&r.Exchange)

@@ -1,115 +1,172 @@
 package faultapi
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"github.com/clusterspec/clusterspec/compose/gate"
+	"github.com/clusterspec/clusterspec/compose/faultclient"
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
-	"github.com/clusterspec/clusterspec/reference"
+	"github.com/clusterspec/clusterspec/internal/forming"
 )
 
-// request is the body of a POST. docs/faults.md says which fields each action takes.
-type request struct {
-	Node  string   `json:"node,omitempty"`
-	Nodes []string `json:"nodes,omitempty"`
-
-	Slots string `json:"slots,omitempty"`
-	To    string `json:"to,omitempty"`
-	Hold  bool   `json:"hold,omitempty"`
-
-	Fault   string `json:"fault,omitempty"`
-	Command string `json:"command,omitempty"`
-	Key     string `json:"key,omitempty"`
-	Times   *int   `json:"times,omitempty"`
-	Delay   string `json:"delay,omitempty"`
-	Error   string `json:"error,omitempty"`
-}
-
-// action is a route and a subcommand. do says what it has done.
+// action is a route and a subcommand.
 type action struct {
 	name, args, help string
-	do               func(*service, context.Context, request) (string, error)
+	fields           string // of its body
+	do               func(*service, context.Context, request) (answer, error)
 }
 
 var actions = []action{
-	{"kill", "NODE...", "End nodes at once, like SIGKILL", onEach("killed", (*service).kill)},
-	{"pause", "NODE...", "Freeze nodes: their connections stay open", onEach("paused", (*service).pause)},
-	{"resume", "NODE...", "Let paused nodes continue", onEach("resumed", (*service).resume)},
-	{"restart", "NODE...", "Start nodes again; running ones are shut down first",
-		onEach("restarted", (*service).restart)},
-	{"failover", "NODE", "Make a replica the primary; for a primary, one of its replicas", (*service).failover},
-	{"partition", "NODE...", "Cut nodes off from all others; clients still reach them", (*service).partition},
-	{"heal", "", "End partitions, injected faults and held moves", (*service).heal},
-	{"move", "SLOTS NODE", "Move a slot, a range or key:NAME to a primary", (*service).move},
-	{"inject", "FAULT [NODE]", "Lose or delay replies, or refuse requests: " + strings.Join(faults, ", "),
-		(*service).inject},
-	{"disconnect", "NODE...", "Close the connections of clients", onEach("disconnected", (*service).disconnect)},
-	{"readdress", "NODE...", "Give nodes new ports for clients", (*service).readdress},
+	{"kill", "NODE...", "End nodes at once, like SIGKILL", "node nodes wait",
+		onEach("killed", (*service).find, (*service).kill)},
+	{"pause", "NODE...", "Freeze nodes: their connections stay open", "node nodes wait",
+		onEach("paused", (*service).find, (*service).pause)},
+	{"resume", "NODE...", "Let paused nodes continue", "node nodes wait", (*service).resume},
+	{"restart", "NODE...", "Start nodes again; running ones are shut down first", "node nodes wait",
+		onEach("restarted", func(s *service, ctx context.Context, text string) (*node, error) {
+			return s.findStopped(ctx, text, false)
+		}, (*service).restart)},
+	{"failover", "NODE", "Make a replica the primary; for a primary, one of its replicas", "node nodes wait",
+		(*service).failover},
+	{"partition", "NODE...", "Cut nodes off from all others; clients still reach them", "node nodes wait",
+		(*service).partition},
+	{"move", "SLOTS NODE", "Move a slot, a range or key:NAME to a primary", "slots to hold wait", (*service).move},
+	{"inject", "FAULT [NODE...]", "Lose or delay replies, or refuse requests",
+		"fault node nodes command key times delay to error", (*service).inject},
+	{"disconnect", "NODE...", "Close the connections of clients", "node nodes",
+		onEach("disconnected", (*service).find, (*service).disconnect)},
+	{"readdress", "NODE...", "Give nodes new ports for clients", "node nodes", (*service).readdress},
+	{"heal", "", "End partitions, injected faults and held moves", "wait", (*service).heal},
+	{"wait", "", "Wait until every slot is served again, as after a failover", "", (*service).wait},
+	{"reset", "", "Bring back the cluster as it started, without keys, faults or findings", "wait", (*service).reset},
+	{"publish", "HOST PORT=PUBLISHED...", "Tell a cluster in a container how its ports are published", "host ports",
+		(*service).publish},
 }
 
-// named returns the nodes of a request, which must have some.
-func (s *service) named(ctx context.Context, r request) (nodes []*node, names string, err error) {
-	for _, text := range slices.DeleteFunc(append(r.Nodes, r.Node), func(text string) bool { return text == "" }) {
-		n, err := s.find(ctx, text)
-		if err != nil {
-			return nil, "", err
-		}
-		nodes, names = append(nodes, n), names+", "+n.name
+// act carries out an action, and then waits if the request says so.
+func (s *service) act(ctx context.Context, a action, r request) (answer, error) {
+	done, err := a.do(s, ctx, r)
+	if err != nil || !r.wait || a.name == "reset" {
+		return done, err
 	}
-	if len(nodes) == 0 {
-		return nil, "", invalidf(`name a node: {"node": "A"}`)
+	served, err := s.wait(ctx, r)
+	if err != nil {
+		return done, fmt.Errorf("%s, but %w", done.Done, err)
 	}
-	return nodes, names[len(", "):], nil
+	done.Done += "; " + served.Done
+	return done, nil
+}
+
+func (s *service) wait(ctx context.Context, _ request) (answer, error) {
+	v, err := s.await(ctx, survey.isServed)
+	if err != nil {
+		return answer{}, err
+	}
+	primaries := v.ownersBy(v.majority()[0])
+	slices.SortFunc(primaries, func(a, b *node) int { return strings.Compare(a.name, b.name) })
+	return answer{Done: "every slot is served, by " + listOf(primaries), Nodes: namesOf(primaries)}, nil
 }
 
 func onEach(
-	done string, do func(*service, context.Context, *node) error,
-) func(*service, context.Context, request) (string, error) {
-	return func(s *service, ctx context.Context, r request) (string, error) {
-		nodes, names, err := s.named(ctx, r)
-		for _, n := range nodes {
-			err = errors.Join(err, do(s, ctx, n))
+	done string, find finder, do func(*service, context.Context, *node) error,
+) func(*service, context.Context, request) (answer, error) {
+	return func(s *service, ctx context.Context, r request) (answer, error) {
+		nodes, err := s.named(ctx, r, find)
+		if err != nil {
+			return answer{}, err
 		}
-		return done + " " + names, err
+		for _, n := range nodes {
+			if err := do(s, ctx, n); err != nil {
+				return answer{}, err
+			}
+		}
+		return answer{Done: done + " " + listOf(nodes), Nodes: namesOf(nodes)}, nil
 	}
 }
 
-func (s *service) kill(_ context.Context, n *node) error {
-	n.Kill()
+// noteStop remembers the slots of a running node that is about to be stopped, and returns its role.
+func (s *service) noteStop(ctx context.Context, n *node) string {
+	v := s.survey(ctx)
+	if own := v.own(n); own.ID != "" {
+		n.stopped, n.before = time.Now(), own
+	}
+	return v.roleOf(n)
+}
+
+func (s *service) kill(ctx context.Context, n *node) error {
+	killer, err := able[target.Killer](n, "kill")
+	if err != nil {
+		return err
+	}
+	s.noteStop(ctx, n)
 	n.paused = false
-	return nil
+	return killer.Kill(ctx)
 }
 
 func (s *service) pause(ctx context.Context, n *node) error {
-	if s.stateOf(ctx, n).Role == "down" {
+	pauser, err := able[target.Pauser](n, "pause")
+	if err != nil || n.paused {
+		return err
+	}
+	if s.noteStop(ctx, n) == faultclient.Down {
 		return fmt.Errorf("node %s is down", n.name)
 	}
-	n.Pause()
-	n.paused = true
-	return nil
+	err = pauser.Pause(ctx)
+	n.paused = err == nil
+	return err
 }
 
-func (s *service) resume(_ context.Context, n *node) error {
-	n.Resume()
-	n.paused = false
+// resume accepts nodes that are not paused, so that a test can end by resuming all.
+func (s *service) resume(ctx context.Context, r request) (answer, error) {
+	nodes, err := s.named(ctx, r, func(s *service, ctx context.Context, text string) (*node, error) {
+		return s.findStopped(ctx, text, true)
+	})
+	var done []string
+	for i := 0; i < len(nodes) && err == nil; i++ {
+		if n := nodes[i]; n.paused {
+			done, err = append(done, "resumed "+n.name), n.resume(ctx)
+		} else {
+			done = append(done, n.name+" was not paused")
+		}
+	}
+	return answer{Done: strings.Join(done, ", "), Nodes: namesOf(nodes)}, err
+}
+
+func (n *node) resume(ctx context.Context) error {
+	if n.paused {
+		if err := n.Node.(target.Pauser).Resume(ctx); err != nil {
+			return err
+		}
+	}
+	n.paused, n.before = false, wire.NodeLine{}
 	return nil
 }
 
 // restart returns when clients can connect again.
 func (s *service) restart(ctx context.Context, n *node) error {
-	n.paused = false
-	if err := cmp.Or(n.Stop(ctx), n.Start()); err != nil {
+	restarter, err := able[target.Restarter](n, "restart")
+	if err == nil {
+		err = n.resume(ctx)
+	}
+	if err == nil {
+		err = restarter.Restart(ctx)
+	}
+	if err != nil {
 		return err
 	}
+	s.skipSyncDelay(ctx, n)
 	return s.gates.Await(ctx, n.Addr())
+}
+
+// skipSyncDelay spares a replica the five seconds that Redis waits for further ones, unless the user has set them.
+func (s *service) skipSyncDelay(ctx context.Context, n *node) {
+	if _, isSet := s.options.Cluster.Config["repl-diskless-sync-delay"]; !isSet {
+		forming.SkipSyncDelay(ctx, n)
+	}
 }
 
 func (s *service) disconnect(_ context.Context, n *node) error {
@@ -117,175 +174,33 @@ func (s *service) disconnect(_ context.Context, n *node) error {
 	return nil
 }
 
-func (s *service) failover(ctx context.Context, r request) (string, error) {
-	nodes, _, err := s.named(ctx, r)
+func (s *service) partition(ctx context.Context, r request) (answer, error) {
+	nodes, err := s.named(ctx, r, (*service).find)
 	if err != nil {
-		return "", err
-	} else if len(nodes) > 1 {
-		return "", invalidf("name one node")
+		return answer{}, err
 	}
-	all := s.describe(ctx)
-	i := slices.IndexFunc(all, func(n state) bool {
-		return n.Role == "replica" && (n.Name == nodes[0].name || n.ReplicaOf == nodes[0].name)
-	})
-	if i < 0 {
-		return "", fmt.Errorf("node %s is no running replica, and has none", nodes[0].name)
-	}
-	return all[i].Name + " has replaced " + all[i].ReplicaOf, s.cluster.Failover(ctx, s.nodes[i].Node)
-}
-
-func (s *service) partition(ctx context.Context, r request) (string, error) {
-	nodes, names, err := s.named(ctx, r)
-	if err != nil {
-		return "", err
-	}
-	var apart []*reference.Node
+	var apart []int
 	for _, n := range nodes {
-		apart = append(apart, n.Node)
+		apart = append(apart, n.index)
 	}
-	s.cluster.Partition(apart...)
-	return "cut off " + names, nil
-}
-
-func (s *service) heal(ctx context.Context, _ request) (done string, err error) {
-	s.cluster.Heal()
-	s.gates.Heal()
-	for _, i := range s.injections {
-		i.Remove()
+	if err := s.servers.partition(apart); err != nil {
+		return answer{}, err
 	}
-	s.injections = nil
-	s.moves = slices.DeleteFunc(s.moves, func(m *reference.Move) bool {
-		failed := m.Finish(ctx)
-		err = errors.Join(err, failed)
-		return failed == nil
-	})
-	return "healed", err
-}
-
-func (s *service) move(ctx context.Context, r request) (string, error) {
-	first, last, err := parseSlots(r.Slots)
-	if err != nil {
-		return "", err
-	}
-	to, err := s.find(ctx, r.To)
-	if err != nil {
-		return "", err
-	}
-	if role := s.stateOf(ctx, to).Role; role != "primary" {
-		return "", fmt.Errorf("node %s cannot take slots: it is no primary, but %s", to.name, role)
-	}
-	if !r.Hold {
-		return fmt.Sprintf("moved slots %d-%d to %s", first, last, to.name),
-			s.cluster.MoveSlots(ctx, to.Node, first, last)
-	}
-	m, err := s.cluster.BeginMove(ctx, to.Node, first, last)
-	if err != nil {
-		return "", err
-	}
-	s.moves = append(s.moves, m)
-	if key, isKey := strings.CutPrefix(r.Slots, "key:"); isKey {
-		err = m.Keys(ctx, key)
-	}
-	return fmt.Sprintf("slots %d-%d are migrating to %s, until heal", first, last, to.name), err
-}
-
-func parseSlots(text string) (first, last int, err error) {
-	if key, isKey := strings.CutPrefix(text, "key:"); isKey {
-		return wire.SlotOf(key), wire.SlotOf(key), nil
-	}
-	from, to, isRange := strings.Cut(text, "-")
-	if !isRange {
-		to = from
-	}
-	first, noFirst := strconv.Atoi(from)
-	last, noLast := strconv.Atoi(to)
-	if errors.Join(noFirst, noLast) != nil || first > last || last >= wire.Slots {
-		return 0, 0, invalidf("the slots %q: write 5, 0-99 or key:NAME, with slots up to %d", text, wire.Slots-1)
-	}
-	return first, last, nil
-}
-
-// readdress lets each node alternate between two ports if the ports were given, so that a container can publish both.
-func (s *service) readdress(ctx context.Context, r request) (string, error) {
-	nodes, _, err := s.named(ctx, r)
-	var done []string
 	for _, n := range nodes {
-		port := 0
-		if ports := s.options.Ports; len(ports) > 0 {
-			port = ports[slices.Index(s.nodes, n)]
-			if _, now, _ := net.SplitHostPort(s.addrOf(n)); now == strconv.Itoa(port) {
-				port += len(ports)
-			}
-		}
-		if _, err := s.gates.Readdress(n.Addr(), port); err != nil {
-			return "", err
-		}
-		done = append(done, n.name+" is at "+s.addrOf(n))
+		n.side += fmt.Sprint(apart)
 	}
-	return strings.Join(done, ", "), err
+	return answer{Done: "cut off " + listOf(nodes), Nodes: namesOf(nodes)}, nil
 }
 
-// faults lists what inject takes.
-var faults = []string{"lost-reply", "late-reply", "lost-request", "moved", "ask", "tryagain", "clusterdown", "loading",
-	"error"}
-
-func (s *service) inject(ctx context.Context, r request) (string, error) {
-	f := gate.Fault{Command: r.Command, Key: r.Key, Times: *cmp.Or(r.Times, new(1))}
-	if f.Times < 0 {
-		return "", invalidf("times must not be negative; 0 means until heal")
+func (s *service) heal(ctx context.Context, _ request) (answer, error) {
+	s.servers.heal()
+	for _, n := range s.nodes {
+		n.side = ""
 	}
-	var at *node
-	var err error
-	if r.Node != "" {
-		if at, err = s.find(ctx, r.Node); err != nil {
-			return "", err
-		}
-		f.Node = at.Addr()
+	s.endInjections()
+	if err := s.completeMoves(ctx); err != nil {
+		return answer{}, fmt.Errorf("partitions and injected faults have ended, but a move stays open: %w; "+
+			"restart or resume the nodes and heal again, or reset", err)
 	}
-	switch r.Fault {
-	case "lost-reply":
-		f.LoseReply = true
-	case "lost-request":
-		f.Drop = true
-	case "late-reply":
-		if f.Delay, err = time.ParseDuration(r.Delay); err != nil || f.Delay <= 0 {
-			return "", invalidf("late-reply needs a delay, such as 2s")
-		}
-	case "tryagain":
-		f.Error = reference.TryAgain
-	case "clusterdown":
-		f.Error = reference.ClusterDown
-	case "loading":
-		f.Error = reference.Loading
-	case "error":
-		if f.Error = strings.TrimSpace(r.Error); f.Error == "" {
-			return "", invalidf("the fault error needs the text of an error")
-		}
-	case "moved", "ask":
-		return s.injectRedirection(ctx, r, at, f.Times)
-	default:
-		return "", invalidf("there is no fault %q; faults are %s", r.Fault, strings.Join(faults, ", "))
-	}
-	s.gates.Inject(f)
-	return "injected " + r.Fault, nil
-}
-
-// injectRedirection leaves it to the nodes, which can serve a request after ASK. at is nil for the owner of the key.
-func (s *service) injectRedirection(ctx context.Context, r request, at *node, times int) (done string, err error) {
-	if r.Key == "" || r.To == "" {
-		return "", invalidf("%s needs a key, and the node to which it points (to)", r.Fault)
-	}
-	to, err := s.find(ctx, r.To)
-	if err == nil && at == nil {
-		at, err = s.ownerOf(ctx, wire.SlotOf(r.Key))
-	}
-	if err != nil {
-		return "", err
-	}
-	f := reference.Fault{Error: reference.Moved(r.Key, to.Node), Command: r.Command, Key: r.Key, Times: times}
-	if r.Fault == "ask" {
-		f.Error = reference.Ask(r.Key, to.Node)
-	}
-	s.injections = append(s.injections, at.Inject(f))
-	return fmt.Sprintf("injected %s at %s", r.Fault, at.name), nil
+	return answer{Done: "healed"}, nil
 }

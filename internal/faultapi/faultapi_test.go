@@ -4,11 +4,13 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,6 +18,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/clusterspec/clusterspec/compose/faultclient"
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/process"
 	"github.com/clusterspec/clusterspec/internal/needs"
 )
 
@@ -30,7 +35,8 @@ type running struct {
 func startCluster(t *testing.T, flags ...string) *running {
 	ctx, cancel := context.WithCancel(t.Context())
 	printed, out := io.Pipe()
-	cmd := Cluster(nil)
+	cmd := Cluster(nil, func(spec string) (target.Target, error) { return process.New(spec, spec) })
+	cmd.SetErr(io.Discard)
 	cmd.SetOut(out)
 	cmd.SetArgs(append([]string{"start", "--faults=127.0.0.1:0", "--option", "cluster-node-timeout=1000"}, flags...))
 	go func() { out.CloseWithError(cmd.ExecuteContext(ctx)) }()
@@ -55,12 +61,30 @@ func startCluster(t *testing.T, flags ...string) *running {
 	return c
 }
 
+// onEachServer runs a test on a cluster of the reference, and on one of redis-server.
+func onEachServer(t *testing.T, test func(*testing.T, *running), flags ...string) {
+	t.Parallel()
+	for _, server := range []string{"reference", "redis-server"} {
+		t.Run(server, func(t *testing.T) {
+			if t.Parallel(); server != "reference" {
+				needs.Program(t, server)
+			}
+			test(t, startCluster(t, append([]string{"--target", server}, flags...)...))
+		})
+	}
+}
+
+func (c *running) client() *faultclient.Client {
+	return &faultclient.Client{URL: "http://" + c.service}
+}
+
 // try runs a subcommand, and returns its output or its error.
 func (c *running) try(line string) string {
 	var out bytes.Buffer
-	cmd := Cluster(nil)
+	cmd := Cluster(nil, nil)
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetOut(&out)
+	cmd.SetErr(io.Discard)
 	cmd.SetArgs(append(strings.Fields(line), "--faults", c.service))
 	if err := cmd.Execute(); err != nil {
 		return "error: " + err.Error()
@@ -75,31 +99,84 @@ func (c *running) expect(line, want string) {
 	}
 }
 
-// await repeats a subcommand until its output matches.
-func (c *running) await(line, want string) {
-	c.t.Helper()
-	for began := time.Now(); !regexp.MustCompile(want).MatchString(c.try(line)); time.Sleep(50 * time.Millisecond) {
-		if time.Since(began) > time.Minute {
-			c.t.Fatalf("%s: got %q, want %q", line, c.try(line), want)
+func TestFaultsOfNodes(t *testing.T) {
+	onEachServer(t, func(_ *testing.T, c *running) {
+		c.expect("failover A", "A1 has replaced A")
+		c.expect("pause B1", "paused B1")
+		c.expect("nodes", `(?m)^A +\S+ +replica of A1\n(.*\n){3}B1 +\S+ +paused`)
+		c.expect("resume B1 B --wait", "resumed B1, B was not paused; every slot is served, by A1, B, C")
+		c.expect("kill key:cod --wait", "killed C; .* by A1, B, C1")
+		c.expect("nodes", `(?m)^C1 +\S+ +primary with 5461 slots`)
+		c.expect("restart key:cod --wait", "restarted C;")
+		c.expect("nodes", `(?m)^C +\S+ +replica of C1`)
+		c.expect("partition B --wait", "cut off B; .* by A1, B1, C1")
+		c.expect("heal --wait", "^healed")
+		c.expect("nodes", `(?m)^B +\S+ +replica of B1`)
+		c.expect("pause key:auk --wait", "paused A1; .* by A, B1, C1")
+		c.expect("resume key:auk --json", `"nodes":\["A1"\]`)
+		c.expect("kill "+c.addrs[1]+" B1 --wait", "error: killed B, B1, but node B1 is down, and has no replica")
+	})
+}
+
+func TestAHeldMoveOutlivesItsNodes(t *testing.T) {
+	onEachServer(t, func(t *testing.T, c *running) {
+		for _, victim := range []string{"B", "C"} { // the target, and the source
+			c.expect("reset", "^reset")
+			client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: c.addrs})
+			defer client.Close()
+			client.MSet(t.Context(), "visits", 1, "{visits}stays", 2)
+			c.expect("move key:visits B --hold", "migrating to B")
+			c.expect("move key:visits A", "error: .*still migrating to B")
+			for _, primary := range c.addrs[1:3] {
+				node := redis.NewClient(&redis.Options{Addr: primary})
+				defer node.Close()
+				awaitReplica(t, node)
+			}
+			c.expect("kill "+victim+" --wait", "^killed")
+			c.expect("heal", "^healed")
+			c.expect("restart "+victim+" --wait", "^restarted")
+			c.expect("nodes", `(?m)^B1? +\S+ +primary with 5463 slots`)
+			fresh := redis.NewClusterClient(&redis.ClusterOptions{Addrs: c.addrs})
+			defer fresh.Close()
+			if got := fresh.MGet(t.Context(), "visits", "{visits}stays"); fmt.Sprint(got.Val()) != "[1 2]" {
+				t.Errorf("after the loss of %s: %v", victim, got)
+			}
+		}
+	})
+}
+
+// awaitReplica returns when the replica of a primary has all its writes.
+func awaitReplica(t *testing.T, primary *redis.Client) {
+	offsets := regexp.MustCompile(`(?s),offset=(\d+),.*master_repl_offset:(\d+)`)
+	for ; t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
+		if found := offsets.FindStringSubmatch(primary.Info(t.Context(), "replication").Val()); found == nil {
+			t.Fatalf("%v has no replica", primary)
+		} else if found[1] == found[2] {
+			return
 		}
 	}
 }
 
-func TestFaultsOfNodes(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t)
-	c.expect("failover A", "A1 has replaced A")
-	c.expect("pause B1", "paused B1")
-	c.expect("nodes", `(?m)^A +\S+ +replica of A1\n(.*\n){3}B1 +\S+ +paused`)
-	c.expect("resume B1", "resumed B1")
-	c.expect("kill key:cod", "killed C")
-	c.await("nodes", `(?m)^C1 +\S+ +primary with 5461 slots`)
-	c.expect("restart "+c.addrs[2], "restarted C")
-	c.await("nodes", `(?m)^C +\S+ +replica of C1`)
-	c.expect("partition B", "cut off B")
-	c.await("nodes", `(?m)^B1 +\S+ +primary`)
-	c.expect("heal", "healed")
-	c.await("nodes", `(?m)^B +\S+ +replica of B1`)
+func TestInjectionsTellTheirHits(t *testing.T) {
+	onEachServer(t, func(t *testing.T, c *running) {
+		c.expect("inject loading A B --times 2", "injected loading at A, B")
+		c.expect("inject moved --key cod --to A", "injected moved at C")
+		c.expect("inject tryagain --key unused", "injected tryagain")
+		for _, step := range []struct {
+			node      int
+			key, want string
+		}{
+			{2, "{cod}other", "nil"}, {0, "auk", "LOADING"}, {1, "auk", "LOADING"}, {0, "auk", "nil"},
+			{2, "cod", "MOVED .* " + c.addrs[0]},
+		} {
+			node := redis.NewClient(&redis.Options{Addr: c.addrs[step.node], MaxRetries: -1})
+			defer node.Close()
+			if got := node.Get(t.Context(), step.key).String(); !regexp.MustCompile(step.want).MatchString(got) {
+				t.Errorf("%+v: %s", step, got)
+			}
+		}
+		c.expect("injections", `1 +loading +A,B +2 +false\n2 +moved +C +1 +false\n3 +tryagain +all +0 +true`)
+	}, "--replicas", "0", "--option", "cluster-node-timeout=15000")
 }
 
 func TestFaultsOfRequests(t *testing.T) {
@@ -140,6 +217,8 @@ func TestBadRequests(t *testing.T) {
 		"failover A": "no running replica", "inject lost": "faults are lost-reply",
 		"inject late-reply":  "needs a delay",
 		"inject ask --key k": "needs a key, and the node", "inject tryagain --times -1": "must not be negative",
+		"kill key:": "name of a key is missing", "inject loading --delay 1s": "would ignore",
+		"move 0 A --hold": "has these slots already", "publish localhost 1=2": "the ports lack",
 	} {
 		c.expect(line, "^error: .*"+want)
 	}
@@ -160,7 +239,7 @@ func (c *running) post(header http.Header, host, body string) int {
 func TestGuards(t *testing.T) {
 	const body, token = `{"node": "A"}`, "0123456789abcdef"
 	open := startCluster(t, "--replicas", "0")
-	cmd := Cluster(nil)
+	cmd := Cluster(nil, nil)
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs([]string{"start", "--faults=0.0.0.0:0"})
 	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), tokenVariable) {
@@ -173,6 +252,7 @@ func TestGuards(t *testing.T) {
 		"unknown field":  {open.post(http.Header{}, "", `{"nod": "A"}`), 400},
 		"foreign host":   {open.post(http.Header{}, "rebound.test", body), 403},
 		"foreign origin": {open.post(http.Header{"Origin": {"http://page.test"}}, "", body), 403},
+		"number":         {open.post(http.Header{}, "", `{"node": `+open.addrs[0][len("127.0.0.1:"):]+`}`), 200},
 		"no token":       {closed.post(http.Header{}, "", body), 401},
 		"token":          {closed.post(http.Header{"Authorization": {"Bearer " + token}}, "cluster", body), 200},
 	} {
@@ -187,11 +267,16 @@ func TestGuards(t *testing.T) {
 func TestExample(t *testing.T) {
 	t.Parallel()
 	const file = "../../docs/examples/failover/app.py"
-	source, _ := os.ReadFile(file)
+	var source []byte
+	examples, _ := filepath.Glob("../../docs/examples/*/*.py")
+	for _, example := range examples {
+		text, _ := os.ReadFile(example)
+		source = append(source, text...)
+	}
 	page, _ := os.ReadFile("../../docs/faults.md")
 	for _, block := range regexp.MustCompile("(?s)```python\n(.*?)```").FindAllSubmatch(page, -1) {
 		if !bytes.Contains(source, block[1]) {
-			t.Errorf("%s lacks these lines of the page:\n%s", file, block[1])
+			t.Errorf("no example has these lines of the page:\n%s", block[1])
 		}
 	}
 	needs.Package("python3-redis").Tried(t, exec.Command("/usr/bin/python3", "-c", "import redis").Run())

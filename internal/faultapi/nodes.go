@@ -1,133 +1,152 @@
 package faultapi
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/faultclient"
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
-	"github.com/clusterspec/clusterspec/reference"
 )
 
 // node is a node with the name that it would have in a scenario: A, B, C, and their replicas A1, B1, C1.
 type node struct {
-	*reference.Node
-	name   string
-	paused bool
+	target.Node
+	name         string
+	index, shard int // at the start
+	paused       bool
+	side         string // the partitions that have named it
+
+	// When it was last paused or killed, and its own line of CLUSTER NODES before that.
+	stopped time.Time
+	before  wire.NodeLine
 }
 
-func nodesOf(cluster *reference.Cluster, primaries int) (all []*node) {
+func nameOf(index, primaries int) string {
 	const letters = 26
+	shard := index % primaries
+	name := strings.Repeat(string(rune('A'+shard%letters)), 1+shard/letters)
+	if index >= primaries {
+		name += strconv.Itoa(index / primaries)
+	}
+	return name
+}
+
+func nodesOf(cluster target.Cluster, primaries int) (all []*node) {
 	for i, n := range cluster.Nodes() {
-		shard := i % primaries
-		name := strings.Repeat(string(rune('A'+shard%letters)), 1+shard/letters)
-		if i >= primaries {
-			name += fmt.Sprint(i / primaries)
-		}
-		all = append(all, &node{Node: n, name: name})
+		all = append(all, &node{Node: n, name: nameOf(i, primaries), index: i, shard: i % primaries})
 	}
 	return all
 }
 
-// addrOf returns the address of a node's gate for clients on this machine.
-func (s *service) addrOf(n *node) string {
-	host, port, _ := net.SplitHostPort(s.gates.Addr(n.Addr()))
-	if net.ParseIP(host).IsUnspecified() {
-		host = "127.0.0.1"
+func namesOf(nodes []*node) (names []string) {
+	for _, n := range nodes {
+		names = append(names, n.name)
 	}
-	return net.JoinHostPort(host, port)
+	return names
+}
+
+func listOf(nodes []*node) string { return strings.Join(namesOf(nodes), ", ") }
+
+func portOf(addr string) int {
+	_, text, _ := net.SplitHostPort(addr)
+	port, _ := strconv.Atoi(text)
+	return port
+}
+
+// keyIn returns the key of "key:NAME".
+func keyIn(text string) (key string, isKey bool, err error) {
+	if key, isKey = strings.CutPrefix(text, "key:"); isKey && key == "" {
+		err = invalidf("the name of a key is missing after key:")
+	}
+	return key, isKey, err
 }
 
 // find returns the node with a name, a port or an address, or for "key:NAME" the primary of a key.
 func (s *service) find(ctx context.Context, text string) (*node, error) {
-	if key, isKey := strings.CutPrefix(text, "key:"); isKey {
-		return s.ownerOf(ctx, wire.SlotOf(key))
+	if key, isKey, err := keyIn(text); err != nil {
+		return nil, err
+	} else if isKey {
+		return s.survey(ctx).ownerOf(wire.SlotOf(key))
 	}
-	port := text[strings.LastIndexByte(text, ':')+1:]
-	for _, n := range s.nodes {
-		if strings.EqualFold(n.name, text) || strings.HasSuffix(s.addrOf(n), ":"+port) {
-			return n, nil
+	if i := slices.IndexFunc(s.nodes, func(n *node) bool { return strings.EqualFold(n.name, text) }); i >= 0 {
+		return s.nodes[i], nil
+	}
+	port, _ := strconv.Atoi(text[strings.LastIndexByte(text, ':')+1:])
+	for _, addrOf := range []func(*node) string{func(n *node) string { return s.addrFor(ctx, n) }, s.addrOf} {
+		if i := slices.IndexFunc(s.nodes, func(n *node) bool { return portOf(addrOf(n)) == port }); i >= 0 {
+			return s.nodes[i], nil
 		}
 	}
-	return nil, invalidf("there is no node %q: give a name such as A or A1, a port, or key:NAME for the primary of a key",
-		text)
+	return nil, invalidf(
+		"there is no node %q: give a name such as A or A1, a port, or key:NAME for the primary of a key", text)
 }
 
-// ownerOf returns the primary that claims a slot with the greatest epoch, by what the nodes that answer know.
-func (s *service) ownerOf(ctx context.Context, slot int) (*node, error) {
-	var owner wire.NodeLine
+// findStopped is find, but "key:NAME" stays with the node that had the key when it was paused or killed.
+func (s *service) findStopped(ctx context.Context, text string, paused bool) (found *node, err error) {
+	key, isKey, _ := keyIn(text)
 	for _, n := range s.nodes {
-		for _, line := range s.viewOf(ctx, n) {
-			if line.Owns(slot) && (owner.ID == "" || line.ConfigEpoch > owner.ConfigEpoch) {
-				owner = line
-			}
+		if isKey && key != "" && n.before.Owns(wire.SlotOf(key)) && (n.paused || !paused) &&
+			(found == nil || n.stopped.After(found.stopped)) {
+			found = n
 		}
 	}
-	if n := s.nodeOf(owner); n != nil {
-		return n, nil
+	if found == nil {
+		return s.find(ctx, text)
 	}
-	return nil, fmt.Errorf("no running node knows an owner of slot %d", slot)
+	return found, nil
 }
 
-func (s *service) nodeOf(line wire.NodeLine) *node {
-	i := slices.IndexFunc(s.nodes, func(n *node) bool { return n.BusPort() == line.BusPort })
-	if i < 0 {
-		return nil
+// finder returns the node that a text means.
+type finder func(s *service, ctx context.Context, text string) (*node, error)
+
+// findAll returns the nodes of a request, each once.
+func (s *service) findAll(ctx context.Context, r request, find finder) (nodes []*node, err error) {
+	for _, text := range r.nodes {
+		n, err := find(s, ctx, text)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Contains(nodes, n) {
+			nodes = append(nodes, n)
+		}
 	}
-	return s.nodes[i]
+	return nodes, nil
 }
 
-// viewOf returns a node's CLUSTER NODES, or nothing if it does not answer.
-func (s *service) viewOf(ctx context.Context, n *node) []wire.NodeLine {
-	if n.paused {
-		return nil
+var errNoNode = invalidf(`name a node: {"node": "A"}`)
+
+// named returns the nodes of a request that must have some.
+func (s *service) named(ctx context.Context, r request, find finder) ([]*node, error) {
+	if len(r.nodes) == 0 {
+		return nil, errNoNode
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	text, err := n.ClusterNodes(ctx)
-	lines, malformed := wire.ParseNodes(text)
-	if errors.Join(err, malformed) != nil {
-		return nil
-	}
-	return lines
+	return s.findAll(ctx, r, find)
 }
 
-// state is a node in the answer to GET /nodes.
-type state struct {
-	Name    string `json:"name"`
-	Address string `json:"address"`
-	// Role is primary, replica, paused or down.
-	Role      string `json:"role"`
-	ReplicaOf string `json:"replicaOf,omitempty"`
-	Slots     int    `json:"slots"`
+// able returns an ability of a node.
+func able[T any](n *node, what string) (T, error) {
+	ability, has := n.Node.(T)
+	if !has {
+		return ability, fmt.Errorf("this target cannot %s its nodes", what)
+	}
+	return ability, nil
 }
 
-func (s *service) describe(ctx context.Context) (all []state) {
+func (s *service) describe(ctx context.Context) (all []faultclient.Node) {
+	seen := s.survey(ctx)
 	for _, n := range s.nodes {
-		all = append(all, s.stateOf(ctx, n))
+		described := faultclient.Node{Name: n.name, Address: s.addrFor(ctx, n), Role: seen.roleOf(n),
+			Slots: seen.own(n).SlotCount()}
+		if primary := seen.primaryOf(n); primary != nil {
+			described.ReplicaOf = primary.name
+		}
+		all = append(all, described)
 	}
 	return all
-}
-
-func (s *service) stateOf(ctx context.Context, n *node) state {
-	described := state{Name: n.name, Address: s.addrOf(n), Role: "down"}
-	if n.paused {
-		described.Role = "paused"
-	}
-	view := s.viewOf(ctx, n)
-	for _, own := range view {
-		if !own.HasFlag("myself") {
-			continue
-		}
-		described.Role, described.Slots = "primary", own.SlotCount()
-		if i := slices.IndexFunc(view, func(l wire.NodeLine) bool { return l.ID == own.PrimaryID }); i >= 0 {
-			described.Role, described.ReplicaOf = "replica", cmp.Or(s.nodeOf(view[i]), &node{}).name
-		}
-	}
-	return described
 }

@@ -1,179 +1,203 @@
-// Package faultapi offers the faults that Go tests have to any application: over HTTP, and as subcommands of
-// `clusterspec cluster`. It joins the reference to the gates of the harness, and belongs to neither.
+// Package faultapi offers faults to any application: over HTTP, and as subcommands of `clusterspec cluster`. It puts
+// the gates of the harness before the reference or another server, and belongs to neither part.
 //
-//	service.go   starts the gates and the HTTP server
-//	nodes.go     names the nodes, and describes them
-//	actions.go   the faults
-//	commands.go  the subcommands, which are clients of the service
+//	service.go    opens the gates, and resets everything
+//	routes.go     the HTTP server; request.go reads its bodies
+//	actions.go    the list of faults, and those of nodes; failover.go and injections.go have others
+//	moves.go      moves slots, whatever happens to their nodes; transfer.go has the commands for that
+//	nodes.go      names the nodes; survey.go asks them, and waits for them
+//	addresses.go  what clients are told, also outside of a container
+//	reference.go  the reference as the servers; target.go any other target
+//	start.go      `cluster start --target`
+//	commands.go   the subcommands, which are clients of the service
 package faultapi
 
 import (
 	"context"
-	"crypto/sha256"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
-	"os"
+	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/gate"
-	"github.com/clusterspec/clusterspec/reference"
+	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/internal/forming"
 	"github.com/clusterspec/clusterspec/reference/cli"
-	"github.com/clusterspec/clusterspec/reference/control/server"
 )
 
-const (
-	tokenVariable = "CLUSTERSPEC_TOKEN"
-	shortestToken = 16
-	// actionLimit is enough for a failover with the default node timeout.
-	actionLimit      = time.Minute
-	mostRequestBytes = 64 << 10
-)
-
-// service carries out faults in one cluster, one at a time.
-type service struct {
-	cluster *reference.Cluster
-	options cli.FaultOptions
-	gates   *gate.Gates
-	nodes   []*node
-	http    *http.Server
-	url     string
-
-	mutex      sync.Mutex
-	injections []*reference.Injection
-	moves      []*reference.Move // that are held open
+// servers is the cluster behind the gates.
+type servers interface {
+	target.Cluster
+	// renew makes it a cluster that has just started. Its nodes may then be others.
+	renew(context.Context) error
+	// partition cuts the nodes at these indexes off from the others, and heal ends all partitions.
+	partition(apart []int) error
+	heal()
 }
 
-func start(cluster *reference.Cluster, o cli.FaultOptions) (cli.FaultService, error) {
-	tokens, err := readTokens(o)
-	if err != nil {
-		return nil, err
+// service carries out faults in one cluster.
+type service struct {
+	options cli.FaultOptions
+	servers servers
+	// serverTLS is for the clients of the gates; nil: plain text.
+	serverTLS *tls.Config
+	// ctx has the password and the certificates of the nodes. It ends with the service.
+	ctx  context.Context
+	stop context.CancelFunc
+
+	ports     []int // of the gates, unless they were readdressed
+	reserved  []*target.Port
+	published atomic.Pointer[publication]
+	http      *http.Server
+	url       string
+
+	// era ends when a reset begins, which interrupts the requests that wait.
+	era atomic.Pointer[era]
+
+	// mutex is held during each request, except while that waits for the nodes.
+	mutex      sync.Mutex
+	gates      *gate.Gates
+	nodes      []*node
+	injections []*injection
+	moves      []move // that are open
+}
+
+type era struct {
+	context.Context
+	end context.CancelCauseFunc
+}
+
+var errReset = errors.New("the cluster was reset meanwhile")
+
+// newService returns a service that has its ports, but no servers yet.
+func newService(o cli.FaultOptions, nodeTLS *tls.Config) (*service, error) {
+	s := &service{options: o, ports: o.Ports}
+	way := access.Access{TLS: nodeTLS, Password: access.Secret(o.Cluster.Config["requirepass"])}
+	s.ctx, s.stop = context.WithCancel(access.With(context.Background(), way))
+	s.beginEra()
+	// A port that the system has chosen could go to another program while its node is down.
+	for len(s.ports) < o.Cluster.Primaries*(1+o.Cluster.Replicas) {
+		port, err := target.ReservePort()
+		if err != nil {
+			s.close()
+			return nil, err
+		}
+		s.reserved, s.ports = append(s.reserved, port), append(s.ports, port.Number)
 	}
-	options := gate.Options{Hosts: o.Hosts, Ports: o.Ports, Announce: o.Announce, NodeTLS: cluster.TLS(),
-		Password: o.Cluster.Config["requirepass"]}
-	if options.ClientTLS, err = serverTLS(cluster, o.Cluster.Config); err != nil {
-		return nil, err
-	}
-	s := &service{cluster: cluster, options: o, nodes: nodesOf(cluster, o.Cluster.Primaries)}
-	if s.gates, err = gate.Open(cluster.Addrs(), options); err != nil {
-		return nil, err
-	}
-	socket, err := net.Listen("tcp", o.Listen)
-	if err != nil {
-		s.gates.Close()
-		return nil, fmt.Errorf("--faults: %w", err)
-	}
-	s.url = "http://" + socket.Addr().String()
-	s.http = &http.Server{Handler: server.Guard(tokens, s.routes()), ReadTimeout: 10 * time.Second}
-	go s.http.Serve(socket)
 	return s, nil
 }
 
-func readTokens(o cli.FaultOptions) (tokens server.Tokens, err error) {
-	switch token := os.Getenv(tokenVariable); {
-	case o.TokenFile != "":
-		tokens, _, err = server.ReadTokens(o.TokenFile)
-	case len(token) >= shortestToken:
-		tokens = server.Tokens{sha256.Sum256([]byte(token)): server.Change}
-	case token != "":
-		err = fmt.Errorf("%s must have at least %d characters", tokenVariable, shortestToken)
-	case !server.IsLoopback(o.Listen):
-		err = fmt.Errorf("--faults=%s is no loopback address with a port: set %s or --token-file, or use %s", o.Listen,
-			tokenVariable, cli.FaultsAddress)
+func (s *service) beginEra() {
+	next := &era{}
+	next.Context, next.end = context.WithCancelCause(s.ctx)
+	if last := s.era.Swap(next); last != nil {
+		last.end(errReset)
 	}
-	return tokens, err
 }
 
-// serverTLS gives the gates the certificate of the nodes, and their demands on clients. It is nil without TLS.
-func serverTLS(cluster *reference.Cluster, config map[string]string) (*tls.Config, error) {
-	client := cluster.TLS()
-	if client == nil {
-		return nil, nil
+// patience is how long a request may take: enough for a failover whose first election is lost.
+func (s *service) patience() time.Duration {
+	const timeouts = 6
+	millis, err := strconv.Atoi(s.options.Cluster.Config[target.NodeTimeoutOption])
+	if err != nil {
+		millis, _ = strconv.Atoi(target.DefaultNodeTimeoutMillis)
 	}
-	certificate, key := cluster.Certificates().Node, cluster.Certificates().NodeKey
-	if certificate == "" {
-		certificate, key = config["tls-cert-file"], config["tls-key-file"]
-	}
-	pair, err := tls.LoadX509KeyPair(certificate, key)
-	secured := &tls.Config{Certificates: []tls.Certificate{pair}, ClientCAs: client.RootCAs,
-		ClientAuth: tls.RequireAndVerifyClientCert}
-	if demand := config["tls-auth-clients"]; demand == "no" || demand == "optional" {
-		secured.ClientAuth = tls.NoClientCert
-	}
-	return secured, err
+	return 30*time.Second + timeouts*time.Duration(millis)*time.Millisecond
 }
 
+// bounded returns a context for the nodes that ends with parent, or with the patience.
+func (s *service) bounded(parent context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(access.With(parent, access.Of(s.ctx)), s.patience(),
+		fmt.Errorf("after %v", s.patience()))
+}
+
+// open lets clients in, when the new nodes agree.
+func (s *service) open(ctx context.Context) error {
+	s.nodes, s.injections, s.moves = nodesOf(s.servers, s.options.Cluster.Primaries), nil, nil
+	if err := forming.Poll(ctx, func(ctx context.Context) error { return s.survey(ctx).isServed(ctx) }); err != nil {
+		return err
+	}
+	var addrs []string
+	for _, n := range s.nodes {
+		addrs = append(addrs, n.Addr())
+	}
+	way := access.Of(ctx)
+	gates, err := gate.Open(addrs, gate.Options{Hosts: s.options.Hosts, Ports: s.ports, Announce: s.announcedHost,
+		AnnouncePort: s.announcedPort, ClientTLS: s.serverTLS, NodeTLS: way.TLS, Password: string(way.Password)})
+	if err == nil {
+		s.gates = gates
+	}
+	return err
+}
+
+// renew replaces the servers, and opens the gates.
+func (s *service) renew(ctx context.Context) error {
+	if err := s.renewServers(ctx); err != nil {
+		return err
+	}
+	return s.open(ctx)
+}
+
+// renewServers listens on the ports of the gates meanwhile, so that no new node takes one.
+func (s *service) renewServers(ctx context.Context) error {
+	for i, port := range s.ports {
+		for _, held := range []int{port, s.otherPort(i)} {
+			if socket, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(held))); err == nil {
+				defer socket.Close()
+			}
+		}
+	}
+	return s.servers.renew(ctx)
+}
+
+// reset goes on if its client hangs up, since half a reset serves nobody.
+func (s *service) reset(context.Context, request) (answer, error) {
+	ctx, cancel := s.bounded(s.ctx)
+	defer cancel()
+	s.gates.Close()
+	s.endInjections()
+	if err := s.renew(ctx); err != nil {
+		return answer{}, fmt.Errorf("the cluster has not started again: %w", err)
+	}
+	return answer{Done: "reset"}, nil
+}
+
+// URL implements cli.FaultService.
 func (s *service) URL() string { return s.url }
 
+// Addrs implements cli.FaultService.
 func (s *service) Addrs() (addrs []string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
 	for _, n := range s.nodes {
 		addrs = append(addrs, s.addrOf(n))
 	}
 	return addrs
 }
 
+// Stop implements cli.FaultService.
 func (s *service) Stop() string {
-	s.http.Close()
-	s.gates.Close()
+	s.close()
 	return s.gates.Findings().String()
 }
 
-func (s *service) routes() http.Handler {
-	routes := http.NewServeMux()
-	routes.HandleFunc("GET /findings", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, http.StatusOK, s.gates.Findings())
-	})
-	routes.HandleFunc("GET /nodes", func(w http.ResponseWriter, r *http.Request) {
-		s.mutex.Lock()
-		defer s.mutex.Unlock()
-		answer(w, http.StatusOK, s.describe(r.Context()))
-	})
-	for _, a := range actions {
-		routes.HandleFunc("POST /"+a.name, func(w http.ResponseWriter, r *http.Request) { s.act(w, r, a) })
-	}
-	return routes
-}
-
-// invalid is the error of a request that can never succeed.
-type invalid struct{ error }
-
-func invalidf(format string, args ...any) error { return invalid{fmt.Errorf(format, args...)} }
-
-// outcome is the body of the answer to a POST.
-type outcome struct {
-	Done   string `json:"done,omitempty"`
-	Detail string `json:"detail,omitempty"` // of an error, as in the answers of a controller
-}
-
-func (s *service) act(w http.ResponseWriter, r *http.Request, a action) {
-	var asked request
-	body := json.NewDecoder(http.MaxBytesReader(w, r.Body, mostRequestBytes))
-	body.DisallowUnknownFields()
-	if err := body.Decode(&asked); err != nil && !errors.Is(err, io.EOF) {
-		answer(w, http.StatusBadRequest, outcome{Detail: "the body: " + err.Error()})
-		return
+// close ends all requests, and frees the ports. It leaves the servers to their owner.
+func (s *service) close() {
+	if s.stop(); s.http != nil {
+		s.http.Close()
 	}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	ctx, cancel := context.WithTimeout(r.Context(), actionLimit)
-	defer cancel()
-	switch done, err := a.do(s, ctx, asked); {
-	case errors.As(err, new(invalid)):
-		answer(w, http.StatusBadRequest, outcome{Detail: err.Error()})
-	case err != nil:
-		answer(w, http.StatusConflict, outcome{Detail: err.Error()})
-	default:
-		answer(w, http.StatusOK, outcome{Done: done})
+	if s.gates != nil {
+		s.gates.Close()
 	}
-}
-
-func answer(w http.ResponseWriter, status int, body any) {
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // fails only if the client is gone
+	for _, port := range s.reserved {
+		port.Release()
+	}
 }

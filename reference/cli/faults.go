@@ -7,12 +7,10 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/netip"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/clusterspec/clusterspec/internal/gateway"
 	"github.com/clusterspec/clusterspec/reference"
 )
 
@@ -74,10 +72,8 @@ func (f startFlags) startWithFaults(ctx context.Context, out io.Writer, o refere
 		return nil, errors.New("--dir cannot be used with --faults: the nodes have other ports in each run")
 	}
 	options := FaultOptions{Listen: f.faults.listen, TokenFile: f.faults.tokenFile, Ports: o.Ports}
-	for _, host := range strings.Fields(o.Config["bind"]) {
-		options.Hosts = append(options.Hosts, strings.ReplaceAll(strings.TrimPrefix(host, "-"), "*", "0.0.0.0"))
-	}
-	options.Announce = announcer(cmp.Or(o.Config["cluster-announce-hostname"], f.announceIP), gateways())
+	options.Hosts = gateway.Hosts(o.Config["bind"])
+	options.Announce = gateway.Announcer(cmp.Or(o.Config["cluster-announce-hostname"], f.announceIP))
 	o.Ports, o.AnnounceIP, o.Config["bind"] = nil, "", "127.0.0.1"
 	delete(o.Config, "cluster-direct-clients")
 	cluster, err := reference.Start(ctx, o)
@@ -90,18 +86,6 @@ func (f startFlags) startWithFaults(ctx context.Context, out io.Writer, o refere
 		return nil, errors.Join(err, cluster.Close())
 	}
 	return &gatedCluster{cluster, service, out}, nil
-}
-
-// announcer follows the rule of directClients: a client is told the address to which it has connected, unless another
-// is announced for everybody, or the client comes through a published port.
-func announcer(announced string, gateways []netip.Addr) func(net.Conn) string {
-	ip := func(addr net.Addr) netip.Addr { return addr.(*net.TCPAddr).AddrPort().Addr().Unmap() }
-	return func(client net.Conn) string {
-		if announced != "" && !isLoopback(announced) || slices.Contains(gateways, ip(client.RemoteAddr())) {
-			return cmp.Or(announced, "127.0.0.1")
-		}
-		return ip(client.LocalAddr()).String()
-	}
 }
 
 func (c *gatedCluster) Addrs() []string { return c.service.Addrs() }

@@ -18,7 +18,7 @@ func main() {
 	}
 	root := &cobra.Command{Use: "clusterspec", Short: "The reference cluster of clusterspec", SilenceErrors: true,
 		SilenceUsage: true}
-	root.AddCommand(cli.Node(), faultapi.Cluster(nil))
+	root.AddCommand(cli.Node(), faultapi.Cluster(nil, nil))
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "clusterspec:", err)
 		os.Exit(1)

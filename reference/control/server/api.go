@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -42,13 +43,13 @@ func (c *Controller) handler() http.Handler {
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		if methods := methodsOf(mux, r); len(methods) > 0 {
 			w.Header().Set("Allow", strings.Join(methods, ", "))
-			writeProblem(w, http.StatusMethodNotAllowed,
+			httpguard.WriteProblem(w, http.StatusMethodNotAllowed,
 				fmt.Sprintf("%s takes %s, not %.20s", r.URL.Path, strings.Join(methods, " and "), r.Method))
 			return
 		}
-		writeProblem(w, http.StatusNotFound, "there is no "+r.Method+" "+r.URL.Path+": see /openapi.json")
+		httpguard.WriteProblem(w, http.StatusNotFound, "there is no "+r.Method+" "+r.URL.Path+": see /openapi.json")
 	})
-	return guard(c.config.Tokens, c.config.takesCertificates(), mux)
+	return httpguard.Guard(c.config.Tokens, c.config.takesCertificates(), mux)
 }
 
 // methodsOf lists the methods that the path of a request supports.

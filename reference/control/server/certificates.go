@@ -5,9 +5,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
-	"slices"
 )
 
 // Certificates are the controller's own certificate and the authorities that it trusts.
@@ -79,15 +77,4 @@ func SignedBy(config *tls.Config, authorities *x509.CertPool) {
 		_, err := state.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: between})
 		return err
 	}
-}
-
-// certified is the role of a client certificate: look if its organizational unit is "look", else change.
-func certified(r *http.Request) Role {
-	if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 {
-		return ""
-	}
-	if slices.Contains(r.TLS.PeerCertificates[0].Subject.OrganizationalUnit, string(Look)) {
-		return Look
-	}
-	return Change
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 )
 
@@ -86,7 +87,7 @@ func (c *Controller) change(ctx context.Context, id string, change consensus.Cha
 	if change.ID, err = memberID(id); err != nil {
 		return nil, newProblem(http.StatusUnprocessableEntity, err.Error())
 	}
-	change.By = actor(ctx)
+	change.By = httpguard.Actor(ctx)
 	if err := c.agreement.change(ctx, change); err != nil {
 		return nil, problemOf(err)
 	}
@@ -101,7 +102,7 @@ func (c *Controller) health(mux *http.ServeMux) {
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if problems := c.problems(); len(problems) > 0 {
-			writeProblem(w, http.StatusServiceUnavailable, strings.Join(problems, "; "))
+			httpguard.WriteProblem(w, http.StatusServiceUnavailable, strings.Join(problems, "; "))
 			return
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")

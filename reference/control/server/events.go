@@ -11,6 +11,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 )
 
@@ -125,7 +126,7 @@ func (c *Controller) events(w http.ResponseWriter, r *http.Request) {
 	if from != "" {
 		var err error
 		if index, err = strconv.ParseUint(from, 10, 64); err != nil {
-			writeProblem(w, http.StatusBadRequest, "Last-Event-ID is not the index of an event")
+			httpguard.WriteProblem(w, http.StatusBadRequest, "Last-Event-ID is not the index of an event")
 			return
 		}
 	}

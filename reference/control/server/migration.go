@@ -8,6 +8,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -159,7 +160,7 @@ func (c *Controller) complete(ctx context.Context, in *struct {
 			fmt.Sprintf("slots %s still have keys to move (%d in the operation)", moving, op.KeysLeft))
 	}
 	op, err := c.agreement.commit(ctx,
-		journal.Entry{By: actor(ctx), Operation: op.ID, Ask: &journal.Ask{Release: release}})
+		journal.Entry{By: httpguard.Actor(ctx), Operation: op.ID, Ask: &journal.Ask{Release: release}})
 	if err != nil {
 		return nil, problemOf(err)
 	}

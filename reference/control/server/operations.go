@@ -9,6 +9,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -68,7 +69,7 @@ func (c *Controller) ask(ctx context.Context, id string, ask journal.Ask) (*Acce
 	if _, err := c.find(id); err != nil {
 		return nil, err
 	}
-	op, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Operation: id, Ask: &ask})
+	op, err := c.agreement.commit(ctx, journal.Entry{By: httpguard.Actor(ctx), Operation: id, Ask: &ask})
 	if err != nil {
 		return nil, problemOf(err)
 	}
@@ -123,7 +124,7 @@ func (c *Controller) rollback(ctx context.Context, in *struct {
 	} else if !op.State.Ended() {
 		yes := true
 		op, err := c.agreement.commit(ctx,
-			journal.Entry{By: actor(ctx), Operation: op.ID,
+			journal.Entry{By: httpguard.Actor(ctx), Operation: op.ID,
 				Ask: &journal.Ask{State: journal.Cancelling, TakeBack: &yes, Force: in.Force}})
 		if err != nil {
 			return nil, problemOf(err)

@@ -20,6 +20,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 )
@@ -166,14 +167,14 @@ func causeOf(err error) error {
 // ServeHTTP receives messages of other controllers.
 func (p *peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch guarded := len(p.tokens) > 0 || p.certified; {
-	case guarded && p.tokens.role(r) != Change && certified(r) != Change:
-		writeProblem(w, http.StatusUnauthorized, "this address is for controllers that know the group's token")
-	case !guarded && !isOurName(r.Host) && r.Host != p.address:
-		writeProblem(w, http.StatusForbidden, foreignHost)
-	case sameOrigin.Check(r) != nil:
-		writeProblem(w, http.StatusForbidden, foreignOrigin)
+	case guarded && httpguard.RoleOf(p.tokens, r) != Change:
+		httpguard.WriteProblem(w, http.StatusUnauthorized, "this address is for controllers that know the group's token")
+	case !guarded && !httpguard.IsOurName(r.Host) && r.Host != p.address:
+		httpguard.WriteProblem(w, http.StatusForbidden, httpguard.ForeignHost)
+	case httpguard.SameOrigin.Check(r) != nil:
+		httpguard.WriteProblem(w, http.StatusForbidden, httpguard.ForeignOrigin)
 	case r.Method != http.MethodPost || r.URL.Path != messagesPath:
-		writeProblem(w, http.StatusNotFound, "this address is for other controllers; the API is at --listen")
+		httpguard.WriteProblem(w, http.StatusNotFound, "this address is for other controllers; the API is at --listen")
 	default:
 		p.receive(w, r)
 	}
@@ -190,14 +191,14 @@ func (p *peers) receive(w http.ResponseWriter, r *http.Request) {
 		packet.Messages, err = readMessages(http.MaxBytesReader(w, r.Body, mostMessages))
 	}
 	if err != nil {
-		writeProblem(w, http.StatusBadRequest, err.Error())
+		httpguard.WriteProblem(w, http.StatusBadRequest, err.Error())
 		return
 	}
 	err = p.agreement.call(r.Context(), func(now time.Time) error { return p.agreement.machine.Receive(now, packet) })
 	if refusal := (*journal.Refusal)(nil); errors.As(err, &refusal) {
-		writeProblem(w, refusal.Status, refusal.Reason)
+		httpguard.WriteProblem(w, refusal.Status, refusal.Reason)
 	} else if err != nil {
-		writeProblem(w, http.StatusServiceUnavailable, "this controller is stopping")
+		httpguard.WriteProblem(w, http.StatusServiceUnavailable, "this controller is stopping")
 	} else {
 		w.WriteHeader(http.StatusNoContent)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/plan"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
@@ -168,7 +169,7 @@ func (c *Controller) makePlan(ctx context.Context, in *struct{ Body Wish }) (*Pl
 	if err != nil {
 		return nil, err
 	}
-	if _, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Plan: made}); err != nil {
+	if _, err := c.agreement.commit(ctx, journal.Entry{By: httpguard.Actor(ctx), Plan: made}); err != nil {
 		return nil, problemOf(err)
 	}
 	return planAnswer(seen, made), nil

@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/store"
@@ -229,7 +230,7 @@ func (c *Controller) accept(ctx context.Context, accept journal.Accept) (*journa
 	if c.config.Defect == work.EffectBeforeIntent {
 		c.startEarly(ctx, &accept.Spec)
 	}
-	op, err := c.agreement.commit(ctx, journal.Entry{By: actor(ctx), Accept: &accept})
+	op, err := c.agreement.commit(ctx, journal.Entry{By: httpguard.Actor(ctx), Accept: &accept})
 	if err != nil {
 		return nil, problemOf(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
@@ -44,7 +45,7 @@ func (c *Controller) start(
 	}
 	if how.DryRun {
 		now := time.Now().UTC()
-		planned := operationOf(&journal.Operation{Spec: spec, State: "planned", By: actor(ctx), Created: now,
+		planned := operationOf(&journal.Operation{Spec: spec, State: "planned", By: httpguard.Actor(ctx), Created: now,
 			Changed: now, Warnings: warnings})
 		planned.Risks = objections
 		return &Accepted{Status: http.StatusOK, Body: planned}, nil
