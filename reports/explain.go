@@ -150,8 +150,16 @@ type timelineEntry struct {
 // timeline lists exchanges, frames and faults by time.
 func (p *explanation) timeline(line Timeline) {
 	var all []timelineEntry
+	hasLibrary := slices.ContainsFunc(line.Exchanges, func(e Exchange) bool { return e.Library })
 	for _, e := range line.Exchanges {
-		all = append(all, timelineEntry{e.AtMillis, fmt.Sprintf("client → %-4s %s: %s", e.Node, e.Request, e.Reply)})
+		sender := "client"
+		if e.Library {
+			sender = "library"
+		} else if hasLibrary {
+			sender = "suite  "
+		}
+		said := fmt.Sprintf("%s → %-4s %s: %s", sender, e.Node, e.Request, e.Reply)
+		all = append(all, timelineEntry{e.AtMillis, said})
 	}
 	for _, f := range line.Frames {
 		lost := ""

@@ -35,7 +35,7 @@ func (o *Options) libraries() (all []*driver.Library, err error) {
 }
 
 // withClients returns a candidate for each library on each target. Those of one target share what is known of it.
-func withClients(ctx context.Context, targets []*candidate, libraries []*driver.Library) (all []*candidate) {
+func withClients(ctx context.Context, targets []*candidate, libraries []*driver.Library) (all []*candidate, _ error) {
 	missing := make([]error, len(libraries))
 	var finding sync.WaitGroup
 	for i, l := range libraries {
@@ -43,6 +43,9 @@ func withClients(ctx context.Context, targets []*candidate, libraries []*driver.
 	}
 	finding.Wait()
 	for i, l := range libraries {
+		if err := l.CheckOptions(); missing[i] == nil && err != nil {
+			return nil, &UsageError{Reason: err.Error()}
+		}
 		for _, t := range targets {
 			c := *t
 			c.library, c.report = l, columnOf(l, missing[i], t.report)
@@ -53,7 +56,7 @@ func withClients(ctx context.Context, targets []*candidate, libraries []*driver.
 		}
 	}
 	uniqueNames(all)
-	return all
+	return all, nil
 }
 
 // columnOf describes a library on a target. missing is why its driver does not start, or nil.

@@ -3,6 +3,7 @@ package steps
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
+	"github.com/clusterspec/clusterspec/compose/target/embedded"
 	"github.com/clusterspec/clusterspec/features"
 	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
@@ -73,7 +75,7 @@ func TestEveryErrorOfTheMinimalClientIsCaught(t *testing.T) {
 // TestShippedDrivers has a scenario for each thing that a driver does, which all versions of its library pass.
 func TestShippedDrivers(t *testing.T) {
 	ids := []string{"routing/3", "routing/5", "routing/6", "routing/8", "failover/3/2", "transaction/1", "replica/1",
-		"subscription/1", "uncertain/3/1"}
+		"subscription/1", "uncertain/3/1", "closing/1", "threads/2"}
 	for i := range ids {
 		ids[i] = "library/" + ids[i]
 	}
@@ -93,6 +95,50 @@ func TestShippedDrivers(t *testing.T) {
 	at := slices.IndexFunc(report.Results, func(x reports.Result) bool { return x.Case == "library/uncertain/3/1" })
 	if got := report.Results[at].Policies[0].Outcome; got != "ok, executed twice" || len(table.Columns) == 0 {
 		t.Errorf("go-redis after a lost reply: %s", got)
+	}
+}
+
+func TestOptionsReachADriverOrAreRefused(t *testing.T) {
+	const script = `echo '{"library": "mine", "accepts": ["socket"]}'; read -r open; echo "$open" >&2; exit 1`
+	file := filepath.Join(t.TempDir(), "driver")
+	if err := os.WriteFile(file, []byte(script), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	o := Options{Clients: []string{"exec[socket.timeout=5,socket.name=a]:sh '" + file + "'"}, Once: true,
+		IDs: []string{"library/address/1"}}
+	got := runClients(t, o).Results[0].Reason
+	if !strings.Contains(got, `"options":{"socket":{"name":"a","timeout":5}}`) {
+		t.Error(got)
+	}
+	o.Targets, o.Features = []target.Target{embedded.New()}, features.Libraries
+	for text, want := range map[string]string{
+		"exec[sockt=1]:sh '" + file + "'":               "Did you mean: socket",
+		`exec[a=1]:echo '{"library": "mine"}'`:          "takes no options",
+		"go-redis:maxredirects=1,ClusterStateReload=1s": `no option "ClusterStateReload"`,
+	} {
+		o.Clients = []string{text}
+		if _, err := Run(t.Context(), o); !errors.As(err, new(*UsageError)) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
+func TestGoRedisFromACheckout(t *testing.T) {
+	needs.Time(t)
+	folder, err := exec.Command("go", "list", "-f", "{{.Dir}}", "github.com/redis/go-redis/v9").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkout := t.TempDir()
+	marked := "package redis\n\nfunc Version() string { return \"mine\" }\n"
+	if err := errors.Join(os.CopyFS(checkout, os.DirFS(strings.TrimSpace(string(folder)))),
+		os.WriteFile(filepath.Join(checkout, "version.go"), []byte(marked), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	report := runClients(t, Options{Clients: []string{"go-redis 'GO_REDIS=" + checkout + "'"},
+		IDs: []string{"library/address/1"}})
+	if column := report.Targets[0]; column.Name != "go-redis mine" || report.Exit() != reports.ExitExpected {
+		t.Errorf("%+v", column)
 	}
 }
 

@@ -30,7 +30,9 @@ func Run(ctx context.Context, o Options) (*reports.Report, error) {
 	report.Cases = p.chosen.Cases()
 	candidates := examineAll(ctx, &o, p)
 	if len(p.libraries) > 0 {
-		candidates = withClients(ctx, candidates, p.libraries)
+		if candidates, err = withClients(ctx, candidates, p.libraries); err != nil {
+			return nil, err
+		}
 	}
 	for _, c := range candidates {
 		report.Targets = append(report.Targets, c.report)

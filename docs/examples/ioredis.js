@@ -8,13 +8,21 @@ const send = (to, [name, ...words]) => to[name.toLowerCase()](...words);
 let cluster;
 
 async function run(request) {
-  const { seeds, timeoutMillis, replicas, user, password, commands, channel, watch } = request;
+  const { seeds, timeoutMillis, replicas, user, password, ca, options = {}, commands, channel, watch } = request;
   switch (request.do) {
     case 'open':
       cluster = new Cluster(seeds, {
         scaleReads: replicas ? 'slave' : 'master',
         shardedSubscribers: true,
-        redisOptions: { username: user, password, commandTimeout: timeoutMillis },
+        ...options,
+        redisOptions: {
+          username: user,
+          password,
+          commandTimeout: timeoutMillis,
+          socketTimeout: timeoutMillis,
+          tls: ca && { ca: require('fs').readFileSync(ca) },
+          ...options.redisOptions,
+        },
       });
       cluster.on('error', (error) => console.error(String(error)));
       cluster.on('smessage', (from, message) => tell({ channel: from, message }));
@@ -22,6 +30,12 @@ async function run(request) {
       return [];
     case 'subscribe':
       await cluster.ssubscribe(channel);
+      return [];
+    case 'unsubscribe':
+      await cluster.sunsubscribe(channel);
+      return [];
+    case 'close':
+      await cluster.quit();
       return [];
     case 'call':
       return [await send(cluster, commands[0])];
@@ -35,7 +49,11 @@ async function run(request) {
 tell({
   library: 'ioredis',
   version,
-  can: ['pipeline', 'transaction', 'watch', 'script', 'subscribe', 'timeout', 'replicas', 'login'],
+  can: [
+    'pipeline', 'transaction', 'watch', 'script', 'subscribe', 'unsubscribe', 'close', 'timeout', 'replicas', 'login',
+    'tls', 'threads',
+  ],
+  accepts: [...Object.keys(require('ioredis/built/cluster/ClusterOptions').DEFAULT_CLUSTER_OPTIONS), 'redisOptions'],
   options: { retries: 'retryDelayOnFailover', recovery: 'redisOptions.socketTimeout' },
 });
 require('readline').createInterface({ input: process.stdin })

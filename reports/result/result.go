@@ -93,6 +93,8 @@ type Exchange struct {
 	Node    string `json:"node"`
 	Request string `json:"request"`
 	Reply   string `json:"reply"`
+	// Library is set if the client library that is judged has sent it.
+	Library bool `json:"library,omitempty"`
 }
 
 // Wait is one step that waited, and the time it was allowed.

@@ -43,6 +43,9 @@ func (b *Bundle) Write(dir string) error {
 		"wire.log": b.wireLog(), "bus.log": b.busLog(),
 		"reproduce.sh": b.reproduce(), "client.sh": b.clientScript(), "reproduce_test.go": b.goTest(),
 	}
+	if len(b.Recording.Dialogue) > 0 {
+		files["driver.log"] = b.driverLog()
+	}
 	for _, n := range b.Recording.Nodes {
 		for name, text := range map[string]string{
 			"nodes.before.txt": n.Before.ClusterNodes,
@@ -122,5 +125,8 @@ func (b *Bundle) readme() string {
 | nodes/NAME/ | CLUSTER NODES and nodes.conf at the start (before), at the end or failure (at), and once the cluster has settled (after); the node's log |
 | report.json | the complete result as JSON |
 `)
+	if len(b.Recording.Dialogue) > 0 {
+		t.WriteString("| driver.log | every line to and from the driver of the library |\n")
+	}
 	return t.String()
 }

@@ -24,6 +24,8 @@ func (b *Bundle) wireLog() string {
 		who := "client"
 		if s.Judge {
 			who = "suite"
+		} else if len(b.Recording.Dialogue) > 0 {
+			who = "library"
 		}
 		reply := s.Reply.String()
 		if s.Err != nil {
@@ -34,6 +36,20 @@ func (b *Bundle) wireLog() string {
 			request = quoted(s.Request)
 		}
 		fmt.Fprintf(&t, "%9.3f  %-6s -> %-5s %s  =>  %s\n", at.Seconds(), who, s.Node, request, reply)
+	}
+	return t.String()
+}
+
+// driverLog lists the lines to and from the driver of a library.
+func (b *Bundle) driverLog() string {
+	var t strings.Builder
+	t.WriteString("# seconds  -> a request to the driver, <- its answer or an event\n")
+	for _, line := range b.Recording.Dialogue {
+		arrow := "<-"
+		if line.IsRequest {
+			arrow = "->"
+		}
+		fmt.Fprintf(&t, "%9.3f  %s %s\n", line.At.Sub(b.Recording.Began).Seconds(), arrow, line.Text)
 	}
 	return t.String()
 }

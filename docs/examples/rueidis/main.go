@@ -3,10 +3,13 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"net"
 	"os"
+	"regexp"
 	"time"
 
 	"github.com/redis/rueidis"
@@ -15,15 +18,17 @@ import (
 type object = map[string]any
 
 type request struct {
-	ID, TimeoutMillis                  int
-	Do, User, Password, Watch, Channel string
-	Replicas                           bool
-	Commands                           [][]string
-	Seeds                              []object
+	ID, TimeoutMillis                      int
+	Do, User, Password, CA, Watch, Channel string
+	Replicas, Thread                       bool
+	Commands                               [][]string
+	Seeds                                  []object
+	Options                                json.RawMessage
 }
 
 var (
 	client  rueidis.Client
+	misuse  = regexp.MustCompile(`different key slots|cross slot`)
 	timeout = 24 * time.Hour // of a request's context
 )
 
@@ -43,6 +48,16 @@ func open(r request) (err error) {
 	}
 	if r.TimeoutMillis > 0 {
 		timeout = time.Duration(r.TimeoutMillis) * time.Millisecond
+	}
+	if r.CA != "" {
+		authority, _ := os.ReadFile(r.CA) // without it, no node is trusted
+		options.TLSConfig = &tls.Config{RootCAs: x509.NewCertPool()}
+		options.TLSConfig.RootCAs.AppendCertsFromPEM(authority)
+	}
+	if r.Options != nil {
+		if err := json.Unmarshal(r.Options, &options); err != nil {
+			return err
+		}
 	}
 	client, err = rueidis.NewClient(options)
 	return err
@@ -70,9 +85,11 @@ func listen(channel string) {
 }
 
 func run(r request) (values any, err error) {
-	defer func() {
-		if misuse := recover(); misuse != nil { // this is how rueidis refuses keys of several slots
-			err = fmt.Errorf("%v", misuse)
+	defer func() { // rueidis refuses keys of several slots by a panic; any other one is a crash
+		if cause := recover(); cause != nil {
+			if err = fmt.Errorf("%v", cause); !misuse.MatchString(err.Error()) {
+				panic(cause)
+			}
 		}
 	}()
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
@@ -86,6 +103,11 @@ func run(r request) (values any, err error) {
 		return nil, open(r)
 	case "subscribe":
 		go listen(r.Channel)
+		return nil, nil
+	case "unsubscribe":
+		return nil, client.Do(ctx, client.B().Sunsubscribe().Channel(r.Channel).Build()).Error()
+	case "close":
+		client.Close()
 		return nil, nil
 	case "call":
 		return valuesOf(client.Do(ctx, commands[0])), nil
@@ -115,18 +137,29 @@ func valuesOf(results ...rueidis.RedisResult) (values []any) {
 	return values
 }
 
+func answer(r request) {
+	if values, err := run(r); err != nil {
+		tell(object{"id": r.ID, "error": err.Error()})
+	} else {
+		tell(object{"id": r.ID, "values": values})
+	}
+}
+
 func main() {
 	tell(object{"library": "rueidis", "version": rueidis.LibVer,
-		"can": []string{"pipeline", "transaction", "watch", "script", "subscribe", "timeout", "replicas", "login"}})
+		"can": []string{"pipeline", "transaction", "watch", "script", "subscribe", "unsubscribe", "close", "timeout",
+			"replicas", "login", "tls", "threads"},
+		"accepts": []string{"ClusterOption", "DisableRetry", "DisableCache", "AlwaysRESP2", "ConnWriteTimeout"},
+		"options": object{"retries": "DisableRetry, ClusterOption.MaxMovedRedirections",
+			"recovery": "ClusterOption.ShardsRefreshInterval"}})
 	for requests := json.NewDecoder(os.Stdin); ; {
 		var r request
 		if requests.Decode(&r) != nil {
 			return
-		}
-		if values, err := run(r); err != nil {
-			tell(object{"id": r.ID, "error": err.Error()})
+		} else if r.Thread {
+			go answer(r)
 		} else {
-			tell(object{"id": r.ID, "values": values})
+			answer(r)
 		}
 	}
 }

@@ -118,3 +118,20 @@ Feature: A library finds the nodes
       And the library repeats "GET auk" while that fails
       Then the call succeeds
       And the library has logged in on each connection
+
+    @id:library/address/12 @must
+    Scenario: The library uses TLS with every node, also one that it learns of by a redirection
+      Given a cluster of 3 primaries and 1 node without slots
+      And the keys "auk", "bear", "cod" exist
+      And clients reach the nodes by TLS
+      And the library connects to node A
+      And the library reads every key
+      When slots 1594-1594 are moved from node A to node D
+      And the library repeats "GET auk" while that fails
+      Then the call succeeds
+
+    @id:library/address/13 @should @since:6.0
+    Scenario: The application learns that its password is wrong
+      Given a cluster of 3 primaries
+      When the library tries to connect to node A with a wrong password, and to read "auk"
+      Then the call fails, and its error tells of the login

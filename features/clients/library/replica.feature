@@ -46,6 +46,16 @@ Feature: A library reads from replicas
       Then the outcome is noted as "recovery when a replica is killed"
       And the call succeeds
 
+    @id:library/replica/6 @may @needs:kill @needs:restart @cmd:readonly
+    Scenario: A replica that returns may get reads again
+      When node A1 is killed
+      And within 20 node timeouts every running node marks node A1 as "fail"
+      And the library repeats "GET auk" while that fails
+      And node A1 is restarted
+      And within 20 node timeouts every replica is in sync with its primary
+      And the library repeats "GET auk" until node A1 answers it
+      Then the outcome is noted as "reads at a replica that has returned"
+
     @id:library/replica/5 @may @cmd:readonly
     Scenario: The replica is loading
       When node A1 refuses key "auk" with "LOADING Redis is loading the dataset in memory"

@@ -33,6 +33,16 @@ Feature: A library keeps a transaction whole
       And the library has sent ASKING wherever it followed ASK
       And no write of the call was executed twice
 
+    @id:library/transaction/7 @must
+    Scenario: The slot moves between QUEUED and EXEC
+      Given the next EXEC is refused with "MOVED 1594 <C.addr>"
+      When the library sends a transaction of "INCR {auk}count", "SET {auk}last 1"
+      Then the outcome is noted as "MOVED at EXEC"
+      And no write of the call was executed twice
+      When the library repeats a transaction of "INCR {auk}count", "SET {auk}last 1" while that fails
+      Then the call succeeds
+      And the transaction was executed as a whole or not at all
+
     @id:library/transaction/4 @must
     Scenario: A transaction with keys of two nodes is not split
       When the library sends a transaction of "INCR {auk}count", "INCR {bear}count"

@@ -21,6 +21,15 @@ Feature: A library is honest about requests without a reply
       And the library repeats "GET {auk}twin" while that fails
       Then the call succeeds
 
+    @id:library/uncertain/5 @must
+    Scenario: The rest of a reply that has stalled halfway is not taken for the next one
+      Given the next reply about key "auk" stalls halfway for 3 seconds
+      When the library sends "GET auk"
+      And the outcome is noted as "reply that stalls beyond the timeout"
+      And the library is idle for 3 seconds
+      And the library repeats "GET {auk}twin" while that fails
+      Then the call succeeds
+
     @id:library/uncertain/2 @must
     Scenario: The reply to a write comes after the timeout
       Given the next reply about key "{auk}count" is 2 seconds late

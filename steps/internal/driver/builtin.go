@@ -1,9 +1,9 @@
 package driver
 
 import (
-	"fmt"
 	"os"
 
+	"github.com/clusterspec/clusterspec/steps/internal/driver/goredis"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/minimal"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 )
@@ -13,19 +13,12 @@ import (
 const builtInVariable = "CLUSTERSPEC_DRIVER"
 
 var builtIn = map[string]func() (protocol.Greeting, protocol.Client){
-	"go-redis": newGoRedis,
+	"go-redis": goredis.New,
 	"minimal":  minimal.New,
 }
 
 func init() {
-	open := builtIn[os.Getenv(builtInVariable)]
-	if open == nil {
-		return
+	if open := builtIn[os.Getenv(builtInVariable)]; open != nil {
+		protocol.Main(open())
 	}
-	greeting, client := open()
-	if err := protocol.Serve(os.Stdin, os.Stdout, greeting, client); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	os.Exit(0)
 }

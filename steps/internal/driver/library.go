@@ -2,7 +2,8 @@
 //
 //	library.go   the text form of --client, and the drivers that ship with the program
 //	process.go   a running driver
-//	builtin.go   the drivers in Go, which run in a copy of this program; goredis.go is one, package minimal the other
+//	builtin.go   the drivers in Go, goredis/ and minimal/, which run in a copy of this program
+//	checkout.go  builds that of go-redis with other sources
 //	programs/    the drivers in other languages
 //	protocol/    the lines that they exchange
 package driver
@@ -59,10 +60,12 @@ type Library struct {
 
 var (
 	labelled = regexp.MustCompile(`^([\w.+-]+)=(.*)$`)
+	own      = regexp.MustCompile(`(?s)^exec(?:\[(.+?)\])?:(.*)$`)
 	variable = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 )
 
-// Parse reads [LABEL=]exec:COMMAND, or [LABEL=]NAME[:OPTION=VALUE,...] [VARIABLE=VALUE ...].
+// Parse reads exec:COMMAND, exec[OPTIONS]:COMMAND, NAME or NAME:OPTIONS. Each may begin with LABEL=, and a name may be
+// followed by VARIABLE=VALUE.
 func Parse(text string) (*Library, error) {
 	l := &Library{Spec: strings.TrimSpace(text)}
 	if parts := labelled.FindStringSubmatch(l.Spec); parts != nil {
@@ -75,16 +78,21 @@ func Parse(text string) (*Library, error) {
 }
 
 func (l *Library) parse() error {
-	line, isOwn := strings.CutPrefix(l.Spec, "exec:")
+	line, parts := l.Spec, own.FindStringSubmatch(l.Spec)
+	if parts != nil {
+		line = parts[2]
+	}
 	words, err := shell.Split(line)
 	switch {
 	case err != nil:
 		return err
 	case len(words) == 0:
 		return errors.New("it names no driver")
-	case isOwn:
-		l.command = words
-		return nil
+	case parts != nil:
+		if l.command = words; parts[1] == "" {
+			return nil
+		}
+		return l.parseOptions(parts[1])
 	}
 	name, options, hasOptions := strings.Cut(words[0], ":")
 	if !slices.Contains(Names(), name) {
@@ -107,16 +115,44 @@ func (l *Library) parse() error {
 	return nil
 }
 
-// parseOptions takes a value for JSON if it is, and otherwise for a string.
+// parseOptions takes a value for JSON if it is, and otherwise for a string. A name with dots stands for nested objects.
 func (l *Library) parseOptions(options string) error {
 	l.Options = map[string]any{}
 	for option := range strings.SplitSeq(options, ",") {
 		name, text, hasValue := strings.Cut(option, "=")
-		if !hasValue || name == "" {
+		path, into := strings.Split(name, "."), l.Options
+		if !hasValue || slices.Contains(path, "") {
 			return fmt.Errorf("%q is no OPTION=VALUE", option)
 		}
-		if l.Options[name] = text; json.Valid([]byte(text)) {
-			l.Options[name] = json.RawMessage(text)
+		for ; len(path) > 1; path = path[1:] {
+			if _, isObject := into[path[0]].(map[string]any); !isObject {
+				into[path[0]] = map[string]any{}
+			}
+			into = into[path[0]].(map[string]any)
+		}
+		if into[path[0]] = text; json.Valid([]byte(text)) {
+			into[path[0]] = json.RawMessage(text)
+		}
+	}
+	return nil
+}
+
+// CheckOptions returns an error for an option that the driver, by its greeting, would not pass on.
+func (l *Library) CheckOptions() error {
+	accepted := l.Greeting.Accepts
+	for _, name := range slices.Sorted(maps.Keys(l.Options)) {
+		isIt := func(known string) bool { // JSON sets the fields of Go in any case
+			return known == name || l.name == "go-redis" && strings.EqualFold(known, name)
+		}
+		switch closest := near.Word(name, accepted); {
+		case slices.ContainsFunc(accepted, isIt):
+		case len(accepted) == 0:
+			return fmt.Errorf(`the driver of %s takes no options: its greeting has no "accepts"`, l.Greeting.Library)
+		case closest != "":
+			return fmt.Errorf("%s has no option %q\nDid you mean: %s", l.Greeting.Library, name, closest)
+		default:
+			return fmt.Errorf("%s has no option %q; its options are %s", l.Greeting.Library, name,
+				strings.Join(accepted, ", "))
 		}
 	}
 	return nil
@@ -157,11 +193,14 @@ func (l *Library) findOwn(ctx context.Context) error {
 		}
 		return l.greet(ctx)
 	}
-	self, err := os.Executable()
+	program, err := os.Executable()
+	if checkout := l.checkout(); checkout != "" {
+		program, err = l.buildWith(ctx, checkout)
+	}
 	if err != nil {
 		return err
 	}
-	l.command, l.env = []string{self}, append(l.env, builtInVariable+"="+l.name)
+	l.command, l.env = []string{program}, append(l.env, builtInVariable+"="+l.name)
 	return l.greet(ctx)
 }
 

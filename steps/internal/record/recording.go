@@ -21,6 +21,15 @@ type Recording struct {
 	Frames []bus.Seen
 	Faults []reports.Fault
 	Nodes  []NodeRecord
+	// Dialogue has the lines to and from the driver, if a library is judged.
+	Dialogue []DriverLine
+}
+
+// DriverLine is a request to a driver, or one of its answers or events.
+type DriverLine struct {
+	At        time.Time
+	IsRequest bool
+	Text      string
 }
 
 // RecordedExchange is one request and its reply on a client port.

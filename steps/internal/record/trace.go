@@ -23,11 +23,15 @@ type Trace struct {
 	dropped int
 	polled  map[string]string // while a step polls: the last reply to each request
 	All     func(node string, e wire.Exchange)
+
+	// Library takes the place of All for the exchanges of a library that is judged.
+	Library func(node string, e wire.Exchange)
 }
 
 type tracedExchange struct {
 	wire.Exchange
-	node string
+	node      string
+	ofLibrary bool
 }
 
 // texts formats an exchange. That is done on demand, since most exchanges are dropped.
@@ -47,10 +51,21 @@ const pushMarker = "(unasked)"
 
 // Add adds an exchange with a node.
 func (t *Trace) Add(node string, e wire.Exchange) {
-	next := tracedExchange{e, node}
 	if t.All != nil {
 		t.All(node, e)
 	}
+	t.keep(tracedExchange{e, node, false})
+}
+
+// AddOfLibrary is Add for an exchange of the library that is judged.
+func (t *Trace) AddOfLibrary(node string, e wire.Exchange) {
+	if t.Library != nil {
+		t.Library(node, e)
+	}
+	t.keep(tracedExchange{e, node, true})
+}
+
+func (t *Trace) keep(next tracedExchange) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	switch {
@@ -95,7 +110,8 @@ func (t *Trace) Since(began time.Time) (all []reports.Exchange, dropped int) {
 		for _, e := range part {
 			request, reply := e.texts()
 			all = append(all,
-				reports.Exchange{AtMillis: MillisSince(began, e.At), Node: e.node, Request: request, Reply: reply})
+				reports.Exchange{AtMillis: MillisSince(began, e.At), Node: e.node, Request: request, Reply: reply,
+					Library: e.ofLibrary})
 		}
 	}
 	return all, t.dropped

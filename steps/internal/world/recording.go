@@ -1,6 +1,7 @@
 package world
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -13,8 +14,17 @@ const settleTimeouts = 2
 // startRecording records a scenario from the moment it gets its cluster.
 func (w *World) startRecording() {
 	if w.recorder != nil {
-		w.Trace.All = func(node string, e wire.Exchange) { w.recorder.Add(node, false, e) }
+		w.Trace.All = func(node string, e wire.Exchange) { w.recorder.Add(node, w.Library != nil, e) }
+		w.Trace.Library = func(node string, e wire.Exchange) { w.recorder.Add(node, false, e) }
 		w.recorder.Follow(w.Cluster)
+	}
+}
+
+// RecordDialogue records a line to or from the driver of a library, if the scenario is recorded.
+func (w *World) RecordDialogue(isRequest bool, line any) {
+	if w.recorder != nil {
+		text, _ := json.Marshal(line) // it is a line of JSON
+		w.dialogue = append(w.dialogue, record.DriverLine{At: time.Now(), IsRequest: isRequest, Text: string(text)})
 	}
 }
 
@@ -26,7 +36,7 @@ func (w *World) Recording(failed bool) *record.Recording {
 		case <-time.After(settleTimeouts * w.NodeTimeout):
 		}
 	}
-	all := &record.Recording{Case: w.Scenario.ID, Began: w.began}
+	all := &record.Recording{Case: w.Scenario.ID, Began: w.began, Dialogue: w.dialogue}
 	if w.Cluster == nil {
 		if w.failedForming != nil {
 			all.Wire, all.Nodes = w.failedForming.Wire, w.failedForming.Nodes

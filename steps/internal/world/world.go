@@ -77,6 +77,7 @@ type World struct {
 	Trace         record.Trace
 	faults        []injectedFault
 	recorder      *cluster.Recorder // nil: no recording
+	dialogue      []record.DriverLine
 	failedForming *record.Recording // set if the nodes did not form a cluster
 }
 

@@ -9,11 +9,14 @@ package minimal
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -21,16 +24,22 @@ import (
 )
 
 const (
-	mostTries  = 10
-	retryPause = 100 * time.Millisecond
+	mostTries   = 10
+	retryPause  = 100 * time.Millisecond
+	mapLifetime = 2 * time.Second
 )
 
 // New returns the client, and the greeting of its driver.
 func New() (protocol.Greeting, protocol.Client) {
-	return protocol.Greeting{Library: "minimal", Can: protocol.Abilities, AtMostOnce: true}, &client{}
+	return protocol.Greeting{Library: "minimal", Can: protocol.Abilities, AtMostOnce: true,
+		Accepts: []string{"defect"}}, &client{subscriptions: map[string]context.CancelFunc{}}
 }
 
-type client struct{ *nodes }
+type client struct {
+	mutex sync.Mutex // threads take turns
+	*nodes
+	subscriptions map[string]context.CancelFunc // by channel
+}
 
 // unit is requests that go to one node together: a command, or a transaction.
 type unit struct {
@@ -41,11 +50,29 @@ type unit struct {
 }
 
 func (c *client) Do(r protocol.Request, tell func(protocol.Line)) ([]any, error) {
+	if c.mutex.Lock(); r.Thread && c.defect == sharesConnections {
+		c.mutex.Unlock()
+	} else {
+		defer c.mutex.Unlock()
+	}
 	switch r.Do {
 	case protocol.Open:
 		return nil, c.open(r)
 	case protocol.Subscribe:
-		go newNodes(c.options, c.defect).subscribe(r.Channel, tell)
+		ctx, cancel := context.WithCancel(context.Background())
+		c.subscriptions[r.Channel] = cancel
+		go newNodes(c.options, c.defect).subscribe(ctx, r.Channel, tell)
+		return nil, nil
+	case protocol.Unsubscribe:
+		c.subscriptions[r.Channel]()
+		return nil, nil
+	case protocol.Close:
+		for _, cancel := range c.subscriptions {
+			if c.defect != closeKeepsSubscriptions {
+				cancel()
+			}
+		}
+		c.dropAll()
 		return nil, nil
 	case protocol.Transaction:
 		return c.transaction(r)
@@ -106,6 +133,9 @@ func (c *client) transaction(r protocol.Request) (values []any, err error) {
 
 // run returns the last reply of a unit. It repeats only what has not been executed, or only reads.
 func (c *client) run(u unit) (reply wire.Value, err error) {
+	if c.options.Replicas && time.Since(c.refreshed) > mapLifetime {
+		c.refreshAfterFailure() // a replica may have returned
+	}
 	slot := c.slotOf(u.key)
 	addr, asking := c.nodeFor(slot, u.onlyRead), false
 	for try := 0; try < mostTries || c.defect == spins && try < 100*mostTries; try++ {
@@ -123,6 +153,12 @@ func (c *client) run(u unit) (reply wire.Value, err error) {
 		words := strings.Fields(reply.Text)
 		switch code := reply.ErrorCode(); {
 		case err == nil && (code == "MOVED" || code == "ASK") && len(words) == 3:
+			if number, err := strconv.Atoi(words[1]); err != nil && c.defect == trustsRedirections {
+				panic(fmt.Sprint("the slot ", number))
+			}
+			if c.follow(addr, words[2]) == addr { // the connection leads to another node than its address
+				c.drop(addr)
+			}
 			addr, asking, c.redirected = c.follow(addr, words[2]), code == "ASK", true
 			if code == "MOVED" && c.defect != forgetsMoved || c.defect == askChangesMap {
 				c.shards[slot] = []string{addr}

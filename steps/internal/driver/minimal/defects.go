@@ -29,6 +29,14 @@ const (
 	writesToReplicas     defect = "writes-to-replicas"
 	neverResubscribes    defect = "never-resubscribes"
 	ignoresUnsubscribe   defect = "ignores-sunsubscribe"
+
+	trustsSlotMap           defect = "trusts-slot-map"
+	trustsRedirections      defect = "trusts-redirections"
+	needsAllSlots           defect = "needs-all-slots"
+	sharesConnections       defect = "shares-connections"
+	closeKeepsSubscriptions defect = "close-keeps-subscriptions"
+	plainTextToNewNodes     defect = "plain-text-to-new-nodes"
+	hidesLoginError         defect = "hides-login-error"
 )
 
 // Defects has, for each deliberate error, a scenario that catches it.
@@ -58,4 +66,12 @@ var Defects = map[defect]string{
 	writesToReplicas:     "library/replica/3",
 	neverResubscribes:    "library/subscription/3",
 	ignoresUnsubscribe:   "library/subscription/2",
+
+	trustsSlotMap:           "library/oddity/2/1",
+	trustsRedirections:      "library/oddity/3/1",
+	needsAllSlots:           "library/oddity/4",
+	sharesConnections:       "library/threads/2",
+	closeKeepsSubscriptions: "library/closing/2",
+	plainTextToNewNodes:     "library/address/12",
+	hidesLoginError:         "library/address/13",
 }

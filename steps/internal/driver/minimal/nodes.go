@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 )
@@ -22,6 +23,7 @@ type nodes struct {
 
 	seeds, known []string
 	shards       [wire.Slots][]string // the primary, and then its replicas
+	refreshed    time.Time
 	conns        map[string]*wire.Conn
 	redirected   bool // for the defect resendsPipeline
 }
@@ -48,6 +50,11 @@ func (n *nodes) refresh() error {
 			err = errors.New(replies[0].Text)
 			continue
 		}
+		if n.defect != trustsSlotMap && !isSlotMap(replies[0]) {
+			err = errors.New("CLUSTER SLOTS is damaged")
+			continue
+		}
+		n.refreshed = time.Now()
 		n.learn(addr, replies[0])
 		return nil
 	}
@@ -58,6 +65,18 @@ func (n *nodes) refreshAfterFailure() {
 	if n.defect != neverRefreshes {
 		_ = n.refresh() // the request that has failed tells the caller
 	}
+}
+
+func isSlotMap(ranges wire.Value) bool {
+	return !slices.ContainsFunc(ranges.Items, func(r wire.Value) bool {
+		lacksPort := func(node wire.Value) bool { return len(node.Items) < 2 }
+		if len(r.Items) < 3 || slices.ContainsFunc(r.Items[2:], lacksPort) {
+			return true
+		}
+		first, _ := r.Items[0].Int()
+		last, _ := r.Items[1].Int()
+		return first < 0 || last >= wire.Slots
+	})
 }
 
 func (n *nodes) learn(asked string, ranges wire.Value) {
@@ -108,7 +127,7 @@ func (n *nodes) slotOf(key string) int {
 
 func (n *nodes) nodeFor(slot int, onlyRead bool) string {
 	switch shard := n.shards[slot]; {
-	case len(shard) == 0:
+	case len(shard) == 0 && n.defect != needsAllSlots:
 		return n.seeds[0]
 	case n.options.Replicas && (onlyRead || n.defect == writesToReplicas):
 		return shard[len(shard)-1]
@@ -155,11 +174,24 @@ func (n *nodes) connect(ctx context.Context, addr string) (*wire.Conn, error) {
 	if n.options.Replicas && (!wasConnected || n.defect != forgetsReadOnly) {
 		greetings = append(greetings, []string{"READONLY"})
 	}
-	conn, err := wire.Dial(ctx, addr)
+	secured, err := n.options.TLS()
 	if err != nil {
 		return nil, err
 	}
-	if _, err := conn.Pipeline(ctx, greetings...); err != nil {
+	if n.defect == plainTextToNewNodes && n.known != nil && !slices.Contains(n.seeds, addr) {
+		secured = nil
+	}
+	conn, err = wire.Dial(access.With(ctx, access.Access{TLS: secured}), addr)
+	if err != nil {
+		return nil, err
+	}
+	replies, err := conn.Pipeline(ctx, greetings...)
+	if i := slices.IndexFunc(replies, wire.Value.IsError); i >= 0 {
+		if err = errors.New(replies[i].Text); n.defect == hidesLoginError {
+			err = errors.New("no node is available")
+		}
+	}
+	if err != nil {
 		conn.Close()
 		return nil, err
 	}
@@ -171,5 +203,11 @@ func (n *nodes) drop(addr string) {
 	if conn := n.conns[addr]; conn != nil {
 		conn.Close()
 		n.conns[addr] = nil
+	}
+}
+
+func (n *nodes) dropAll() {
+	for addr := range n.conns {
+		n.drop(addr)
 	}
 }

@@ -7,9 +7,10 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 )
 
-// subscribe listens to a shard channel for ever, at whichever node has it.
-func (n *nodes) subscribe(channel string, tell func(protocol.Line)) {
-	for ; ; time.Sleep(retryPause) {
+// subscribe listens to a shard channel until the context ends, at whichever node has it.
+func (n *nodes) subscribe(ctx context.Context, channel string, tell func(protocol.Line)) {
+	defer n.dropAll()
+	for ; ctx.Err() == nil; time.Sleep(retryPause) {
 		if n.refresh() != nil {
 			continue
 		}
@@ -18,7 +19,7 @@ func (n *nodes) subscribe(channel string, tell func(protocol.Line)) {
 		if err != nil || replies[0].IsError() {
 			continue
 		}
-		if broken := n.listen(addr, tell); broken && n.defect == neverResubscribes {
+		if broken := n.listen(ctx, addr, tell); broken && n.defect == neverResubscribes {
 			return
 		}
 		n.drop(addr)
@@ -26,9 +27,9 @@ func (n *nodes) subscribe(channel string, tell func(protocol.Line)) {
 }
 
 // listen passes messages on until the subscription ends, and reports whether its connection has broken.
-func (n *nodes) listen(addr string, tell func(protocol.Line)) (broken bool) {
+func (n *nodes) listen(ctx context.Context, addr string, tell func(protocol.Line)) (broken bool) {
 	for {
-		switch push, err := n.conns[addr].Receive(context.Background()); {
+		switch push, err := n.conns[addr].Receive(ctx); {
 		case err != nil || len(push.Items) != 3:
 			return true
 		case push.Items[0].Text == "smessage":

@@ -7,13 +7,14 @@ const major = parseInt(version, 10);
 const tell = (line) => console.log(JSON.stringify(line));
 let cluster;
 
-async function open({ seeds, timeoutMillis, replicas, user, password, options = {} }) {
+async function open({ seeds, timeoutMillis, replicas, user, password, ca, options = {} }) {
+  const socket = { ...(ca && { tls: true, ca: require('fs').readFileSync(ca) }), ...options.defaults?.socket };
   cluster = createCluster({
-    rootNodes: seeds.map((socket) => ({ socket })),
+    rootNodes: seeds.map((seed) => ({ socket: { ...socket, ...seed } })),
     useReplicas: replicas,
     ...(timeoutMillis && { commandOptions: { timeout: timeoutMillis } }),
     ...options,
-    defaults: { username: user, password, ...options.defaults },
+    defaults: { username: user, password, ...options.defaults, socket },
   });
   cluster.on('error', (error) => console.error(String(error))); // without a listener, an error ends the program
   cluster.on('sharded-channel-moved-error', (error, channel) => tell({ channel, ended: String(error) }));
@@ -33,16 +34,23 @@ async function run(request) {
     case 'subscribe':
       await cluster.sSubscribe(channel, (message, from) => tell({ channel: from, message }));
       return [];
+    case 'unsubscribe':
+      await cluster.sUnsubscribe(channel);
+      return [];
+    case 'close':
+      await (major >= 5 ? cluster.close() : cluster.quit());
+      return [];
     case 'call':
       return [await send(cluster, commands[0])];
+    case 'pipeline': // commands of the same tick are sent together
+      return Promise.all(commands.map((words) => send(cluster, words).catch((error) => ({ error: String(error) }))));
   }
   let client = cluster;
   if (watch) {
     client = await cluster.getNodeClientForKey(watch);
     await client.watch(watch);
   }
-  const queue = commands.reduce(send, client.multi());
-  return request.do === 'pipeline' ? queue.execAsPipeline() : queue.exec();
+  return commands.reduce(send, client.multi()).exec();
 }
 
 const probe = createCluster({ rootNodes: [] });
@@ -50,10 +58,15 @@ tell({
   library: 'node-redis',
   version,
   can: [
-    'pipeline', 'transaction', 'script', 'replicas', 'login',
-    ...(probe.sSubscribe ? ['subscribe'] : []),
+    'pipeline', 'transaction', 'script', 'replicas', 'login', 'tls', 'threads', 'close',
+    ...(probe.sSubscribe ? ['subscribe', 'unsubscribe'] : []),
     ...(probe.getNodeClientForKey ? ['watch'] : []),
     ...(major >= 6 ? ['timeout'] : []),
+  ],
+  accepts: [
+    'defaults', 'maxCommandRedirections', 'minimizeConnections', 'nodeAddressMap', 'useReplicas',
+    ...(major >= 5 ? ['RESP', 'commandOptions'] : []),
+    ...(major >= 6 ? ['topologyRefreshOnReconnectionAttemptStrategy'] : []),
   ],
   options: {
     recovery: major >= 6 ? 'topologyRefreshOnReconnectionAttemptStrategy' : 'defaults.socket.reconnectStrategy',

@@ -14,7 +14,8 @@ function connect(array $request): RedisCluster
     $seeds = array_map(fn (array $seed): string => "$seed[host]:$seed[port]", $request['seeds']);
     $timeout = ($request['timeoutMillis'] ?? 0) / 1000;
     $login = isset($request['password']) ? [$request['user'], $request['password']] : null;
-    $client = new RedisCluster(null, $seeds, $timeout, $timeout, false, $login);
+    $secured = isset($request['ca']) ? [['cafile' => $request['ca']]] : [];
+    $client = new RedisCluster(null, $seeds, $timeout, $timeout, false, $login, ...$secured);
     if (isset($request['replicas'])) {
         $client->setOption(RedisCluster::OPT_SLAVE_FAILOVER, RedisCluster::FAILOVER_DISTRIBUTE_SLAVES);
     }
@@ -54,6 +55,9 @@ function translate(RedisCluster $client, string $name, mixed $value): mixed
  */
 function run(RedisCluster $client, array $request): array
 {
+    if ($request['do'] === 'close') {
+        return $client->close() ? [] : throw new Exception('close has failed');
+    }
     $client->clearLastError();
     if (isset($request['watch']) && !$client->watch($request['watch'])) {
         throw new Exception($client->getLastError() ?? 'WATCH has failed');
@@ -69,7 +73,9 @@ function run(RedisCluster $client, array $request): array
 
 ini_set('display_errors', 'stderr');
 tell(['library' => 'phpredis', 'version' => (new ReflectionExtension('redis'))->getVersion(),
-    'can' => ['transaction', 'watch', 'script', 'timeout', 'replicas', 'login']]);
+    'can' => ['transaction', 'watch', 'script', 'timeout', 'replicas', 'login', 'tls', 'close'],
+    'splitsTransactions' => true,
+    'accepts' => array_values(preg_grep('/^OPT_/', array_keys((new ReflectionClass('Redis'))->getConstants())))]);
 $client = null;
 while (($text = fgets(STDIN)) !== false) {
     $request = json_decode($text, true);

@@ -15,6 +15,7 @@ end
 def connect(request)
   seeds = request[:seeds].map { |seed| seed.slice(:host, :port) }
   options = { replica: request[:replicas], username: request[:user], password: request[:password] }.compact
+  options.merge!(ssl: true, ssl_params: { ca_file: request[:ca] }) if request[:ca]
   options[:timeout] = request[:timeoutMillis] / 1000.0 if request[:timeoutMillis]
   options.merge!(request.fetch(:options, {}))
   CLUSTERING ? Redis::Cluster.new(nodes: seeds, **options) : Redis.new(cluster: seeds, **options)
@@ -44,18 +45,31 @@ def run(client, request)
   when 'call' then send_all(client, request[:commands])
   when 'pipeline' then client.pipelined { |to| send_all(to, request[:commands]) }
   when 'transaction' then transaction(client, request)
+  when 'close' then client.close.then { [] }
   else Thread.new { listen(client, request[:channel]) } && []
   end
 end
 
-tell(library: 'redis-rb', version: Redis::VERSION,
-     can: %w[pipeline transaction watch script timeout replicas login] + (CLUSTERING ? %w[subscribe] : []),
+def answer(client, request)
+  tell(id: request[:id], values: run(client, request))
+rescue StandardError => e
+  tell(id: request[:id], error: e.inspect)
+end
+
+ACCEPTS = %w[connect_timeout read_timeout write_timeout timeout reconnect_attempts replica].freeze
+CLUSTERING_ACCEPTS = %w[connect_with_original_config fixed_hostname replica_affinity slow_command_timeout].freeze
+tell(library: 'redis-rb', version: Redis::VERSION, accepts: ACCEPTS + (CLUSTERING ? CLUSTERING_ACCEPTS : []),
+     can: %w[pipeline transaction watch script timeout replicas login tls threads close] +
+          (CLUSTERING ? %w[subscribe] : []),
      options: { retries: 'reconnect_attempts', addresses: ('connect_with_original_config' if CLUSTERING) }.compact)
 client = nil
 $stdin.set_encoding('UTF-8').each_line do |text|
   request = JSON.parse(text, symbolize_names: true)
-  client = connect(request) if request[:do] == 'open'
-  tell(id: request[:id], values: request[:do] == 'open' ? [] : run(client, request))
+  next Thread.new { answer(client, request) } if request[:thread]
+  next answer(client, request) if request[:do] != 'open'
+
+  client = connect(request)
+  tell(id: request[:id])
 rescue StandardError => e
   tell(id: request[:id], error: e.inspect)
 end

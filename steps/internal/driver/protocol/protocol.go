@@ -2,10 +2,13 @@
 package protocol
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"strconv"
 	"sync"
 )
@@ -17,6 +20,8 @@ const (
 	Pipeline    = "pipeline"
 	Transaction = "transaction"
 	Subscribe   = "subscribe"
+	Unsubscribe = "unsubscribe"
+	Close       = "close"
 )
 
 // The other abilities.
@@ -26,10 +31,13 @@ const (
 	Timeout  = "timeout"
 	Replicas = "replicas"
 	Login    = "login"
+	TLS      = "tls"
+	Threads  = "threads"
 )
 
 // Abilities lists all that a driver can name in its greeting.
-var Abilities = []string{Pipeline, Transaction, Watch, Script, Subscribe, Timeout, Replicas, Login}
+var Abilities = []string{Pipeline, Transaction, Watch, Script, Subscribe, Unsubscribe, Close, Timeout, Replicas, Login,
+	TLS, Threads}
 
 // Greeting is the first line of a driver.
 type Greeting struct {
@@ -38,6 +46,10 @@ type Greeting struct {
 	Can     []string `json:"can"`
 	// AtMostOnce promises that the library never sends a write again that may have been executed.
 	AtMostOnce bool `json:"atMostOnce,omitempty"`
+	// SplitsTransactions says that the library, as documented, runs a transaction on each node with one of its keys.
+	SplitsTransactions bool `json:"splitsTransactions,omitempty"`
+	// Accepts has the names of the options that a user may give.
+	Accepts []string `json:"accepts,omitempty"`
 	// Options names the library's options that change its "retries" and its "recovery".
 	Options map[string]string `json:"options,omitempty"`
 }
@@ -52,11 +64,25 @@ type Request struct {
 	Replicas      bool           `json:"replicas,omitempty"`
 	User          string         `json:"user,omitempty"`
 	Password      string         `json:"password,omitempty"`
+	CA            string         `json:"ca,omitempty"` // the file with the authority's certificate, for TLS
 	Options       map[string]any `json:"options,omitempty"`
 
 	Commands [][]string `json:"commands,omitempty"`
 	Watch    string     `json:"watch,omitempty"`
 	Channel  string     `json:"channel,omitempty"`
+	// Thread asks that the request runs beside those that follow.
+	Thread bool `json:"thread,omitempty"`
+}
+
+// TLS returns the configuration that Open asks for, or nil.
+func (r Request) TLS() (*tls.Config, error) {
+	if r.CA == "" {
+		return nil, nil
+	}
+	authority, err := os.ReadFile(r.CA)
+	config := &tls.Config{RootCAs: x509.NewCertPool()}
+	config.RootCAs.AppendCertsFromPEM(authority)
+	return config, err
 }
 
 // Seed is the address of a node.
@@ -96,6 +122,13 @@ func Serve(in io.Reader, out io.Writer, g Greeting, c Client) error {
 		defer writing.Unlock()
 		_ = lines.Encode(l) // if the harness is gone, the input ends too
 	}
+	answer := func(r Request) {
+		if values, err := c.Do(r, tell); err != nil {
+			tell(Line{ID: r.ID, Error: new(err.Error())})
+		} else {
+			tell(Line{ID: r.ID, Values: values})
+		}
+	}
 	if err := lines.Encode(g); err != nil {
 		return err
 	}
@@ -106,10 +139,19 @@ func Serve(in io.Reader, out io.Writer, g Greeting, c Client) error {
 		} else if err != nil {
 			return fmt.Errorf("reading a request: %w", err)
 		}
-		if values, err := c.Do(r, tell); err != nil {
-			tell(Line{ID: r.ID, Error: new(err.Error())})
+		if r.Thread {
+			go answer(r)
 		} else {
-			tell(Line{ID: r.ID, Values: values})
+			answer(r)
 		}
 	}
+}
+
+// Main is a driver in Go.
+func Main(g Greeting, c Client) {
+	if err := Serve(os.Stdin, os.Stdout, g, c); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	os.Exit(0)
 }

@@ -3,10 +3,12 @@ package driven
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/gate"
+	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
@@ -24,9 +26,11 @@ func (t *topic) libraryCallActions() []step.Sentence {
 		step.Define(`the library sends `+step.Texts+` (\d+) times`, t.sendOften),
 		step.Define(`the library repeats `+callPattern+` while that fails`, t.repeat),
 		step.Define(`the library repeats `+step.Texts+` while that is redirected`, t.repeatWhileRedirected),
+		step.Define(`the library repeats `+step.Texts+` until node `+step.Node+` answers it`, t.repeatUntilAnswered),
 		step.Define(`the library is idle for (\d+) seconds?`, t.isIdle),
 		step.Define(`the call succeeds`, t.callSucceeds),
 		step.Define(`the call fails`, t.callFails),
+		step.Define(`the call fails, and its error tells of the login`, t.failsAtLogin),
 		step.Define(`the call ends`, t.callEnds),
 		step.Define(`the outcome is noted as "([^"]*)"`, t.note),
 	}
@@ -58,6 +62,8 @@ func (t *topic) request(how, commands, watch string) (r protocol.Request, err er
 		return r, errNoClient
 	case r.Do == protocol.Call && len(r.Commands) > 1, watch != "" && r.Do != protocol.Transaction:
 		return r, verdict.InvalidStep("several commands need a pipeline or a transaction, and only that can watch")
+	case r.Do == protocol.Transaction && t.Library.Greeting.SplitsTransactions && spansSlots(r.Commands):
+		return r, &verdict.Unsupported{Reason: "the library documents that it splits a transaction by node"}
 	case watch != "":
 		return r, t.need(protocol.Watch)
 	case r.Do != protocol.Call:
@@ -68,11 +74,17 @@ func (t *topic) request(how, commands, watch string) (r protocol.Request, err er
 	return r, nil
 }
 
+func spansSlots(commands [][]string) bool {
+	first := wire.SlotOf(commands[0][1])
+	return slices.ContainsFunc(commands, func(c []string) bool { return wire.SlotOf(c[1]) != first })
+}
+
 // begin sends a request to the driver.
 func (t *topic) begin(r protocol.Request) *call {
 	r.ID = len(t.calls) + 1
 	t.last = &call{Request: r, sent: time.Now()}
 	t.calls = append(t.calls, t.last)
+	t.RecordDialogue(true, r)
 	t.process.Send(r)
 	return t.last
 }
@@ -86,7 +98,7 @@ func (t *topic) perform(r protocol.Request) error {
 	}
 	// A slow machine can keep a library below the rate at which the gates see it spin.
 	refused := slices.DeleteFunc(t.exchangesSince(c.sent), func(e gate.Exchange) bool { return !e.Reply.IsError() })
-	if len(refused) >= mostRefusals {
+	if len(refused) >= mostRefusals && !t.maySpin {
 		return t.demand(false, fmt.Sprintf("spinning: %d refusals in one call", len(refused)), wantPauses)
 	}
 	t.outcome = t.describe(c)
@@ -207,6 +219,24 @@ func (t *topic) repeatWhileRedirected(command string) error {
 	return err
 }
 
+// repeatUntilAnswered measures how long a library takes to use a node.
+func (t *topic) repeatUntilAnswered(command, name string) error {
+	r, err := t.request("", command, "")
+	for err == nil {
+		began := time.Now()
+		err = t.perform(r)
+		if t.since = began; t.readAt(name) != "" {
+			t.outcome = seconds(time.Since(t.StepBegan))
+			break
+		} else if time.Since(t.StepBegan) > callLimit {
+			t.outcome = "not in " + seconds(callLimit)
+			break
+		}
+		err = cmp.Or(err, t.idle(retryPause/5))
+	}
+	return err
+}
+
 func (t *topic) isIdle(seconds int) error {
 	if t.process == nil {
 		return errNoClient
@@ -236,6 +266,15 @@ func (t *topic) callFails() error {
 		return err
 	}
 	return t.demand(t.last.problem() != "", asJSON(t.last.answer.Values), "an error")
+}
+
+var aboutLogin = regexp.MustCompile(`(?i)wrongpass|password|auth`)
+
+func (t *topic) failsAtLogin() error {
+	if err := t.callFails(); err != nil {
+		return err
+	}
+	return t.demand(aboutLogin.MatchString(asJSON(t.last.answer)), t.last.problem(), "an error that tells of the login")
 }
 
 func (t *topic) callEnds() error {

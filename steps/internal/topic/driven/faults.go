@@ -1,6 +1,7 @@
 package driven
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/gate"
@@ -17,6 +18,16 @@ func (t *topic) gateActions() []step.Sentence {
 		step.Define(`the next reply about key "([^"]*)" is (\d+) seconds? late`, func(key string, seconds int) error {
 			return t.inject(gate.Fault{Key: key, Delay: time.Duration(seconds) * time.Second, Times: 1})
 		}),
+		step.Define(`the next reply about key "([^"]*)" stalls halfway for (\d+) seconds?`,
+			func(key string, seconds int) error {
+				return t.inject(gate.Fault{Key: key, Stall: time.Duration(seconds) * time.Second, Times: 1})
+			}),
+		step.Define(`the next EXEC is refused with "([^"]*)"`, func(reply string) error {
+			reply, err := t.Resolve(reply)
+			return cmp.Or(err, t.inject(gate.Fault{Command: "EXEC", Error: reply, Times: 1}))
+		}),
+		step.Define(`node `+step.Node+` refuses key "([^"]*)" with "([^"]*)" (once|on the connections that are open)`,
+			t.refuse),
 		step.Define(`the connection breaks before the next "([^"]*)"`, func(command string) error {
 			return t.inject(gate.Fault{Command: command, Drop: true, Times: 1})
 		}),
@@ -52,7 +63,7 @@ func (t *topic) faultsHaveHit() error {
 	return nil
 }
 
-func (t *topic) refuse(name, key, reply, briefly string) error {
+func (t *topic) refuse(name, key, reply, when string) error {
 	m, err := t.Node(name)
 	if err == nil {
 		reply, err = t.Resolve(reply)
@@ -61,8 +72,13 @@ func (t *topic) refuse(name, key, reply, briefly string) error {
 		return err
 	}
 	f := gate.Fault{Node: m.Addr(), Key: key, Error: reply}
-	if briefly != "" {
+	switch when {
+	case " for half a second":
 		f.For = 500 * time.Millisecond
+	case "once":
+		f.Times = 1
+	case "on the connections that are open":
+		f.OnlyOpen, t.maySpin = true, true // other scenarios judge the pauses between attempts
 	}
 	return t.inject(f)
 }

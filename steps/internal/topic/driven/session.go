@@ -1,7 +1,9 @@
 package driven
 
 import (
+	"cmp"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/gate"
+	"github.com/clusterspec/clusterspec/compose/secure"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
@@ -25,6 +28,9 @@ func (t *topic) driverActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`the keys? `+step.Texts+` exists?`, t.writeKeys),
 		step.Define(`clients reach the nodes over IPv6`, func() error { return t.openGates("::1") }),
+		step.Define(`clients reach the nodes by TLS`, t.openSecuredGates),
+		step.Define(`the library tries to connect to node `+step.Node+
+			`(?: with (a wrong password|reads from replicas))?, and to read "([^"]*)"`, t.tryToConnect),
 		step.Define(`the library connects to (nodes?|a fixed address of node) `+step.Nodes+
 			`(?: with (a timeout of 1 second|reads from replicas|a password))?`, t.connect).SendsBy(requestsOfOption),
 	}
@@ -89,8 +95,25 @@ func machineLacks(what string) error {
 		Err: &verdict.Unsupported{Reason: "this machine has no " + what}}
 }
 
+// openSecuredGates leaves the nodes as they are: the gates end TLS.
+func (t *topic) openSecuredGates() error {
+	if err := t.need(protocol.TLS); err != nil {
+		return err
+	}
+	kit, err := secure.NewKit(secure.Means{TLS: true})
+	if err != nil {
+		return err
+	}
+	t.OnClose(func() { kit.Close() })
+	t.ca = kit.File("ca")
+	_, serves := kit.Peer()
+	return t.openGatesWith(sharedHost, serves) // the certificate is for this host
+}
+
 // openGates opens the gates at a host, or at one of their own, unless they are open.
-func (t *topic) openGates(host string) (err error) {
+func (t *topic) openGates(host string) error { return t.openGatesWith(host, nil) }
+
+func (t *topic) openGatesWith(host string, secured *tls.Config) (err error) {
 	switch way := access.Of(t.Ctx); {
 	case t.Library == nil:
 		return verdict.InvalidStep("this step is about a client library; name one with --client")
@@ -111,7 +134,8 @@ func (t *topic) openGates(host string) (err error) {
 		nodes, names[m.Addr()] = append(nodes, m.Addr()), m.Name
 	}
 	observe := func(e gate.Exchange) { e.Node = names[e.Node]; t.observe(e) }
-	if t.gates, err = gate.Open(nodes, gate.Options{Hosts: []string{host}, Observe: observe}); err != nil {
+	options := gate.Options{Hosts: []string{host}, ClientTLS: secured, AlterTopology: t.alter, Observe: observe}
+	if t.gates, err = gate.Open(nodes, options); err != nil {
 		return err
 	}
 	t.host = host
@@ -127,7 +151,7 @@ func (t *topic) observe(e gate.Exchange) {
 	if e.Lost {
 		traced.Err = fmt.Errorf("%s, which the client did not get", e.Reply.Brief())
 	}
-	t.Trace.Add(e.Node, traced)
+	t.Trace.AddOfLibrary(e.Node, traced)
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	if len(t.wire) < mostExchanges {
@@ -143,15 +167,31 @@ func (t *topic) need(ability string) error {
 	return &verdict.Unsupported{Reason: fmt.Sprintf("the driver does not name the ability %q", ability)}
 }
 
-// connect starts the driver, and has it create its only client.
 func (t *topic) connect(where, names, with string) error {
+	if err := t.open(where, names, with); err != nil {
+		return err
+	}
+	return t.callSucceeds()
+}
+
+// tryToConnect reads a key, unless the library refuses to create a client. Either is "the call".
+func (t *topic) tryToConnect(name, with, key string) error {
+	t.maySpin = true
+	if err := t.open("node", name, with); err != nil || t.last.problem() != "" {
+		return cmp.Or(err, t.oddityHasHit())
+	}
+	return cmp.Or(t.perform(protocol.Request{Do: protocol.Call, Commands: [][]string{{"GET", key}}}), t.oddityHasHit())
+}
+
+// open starts the driver, and has it create its only client.
+func (t *topic) open(where, names, with string) error {
 	if err := t.openGates(""); err != nil {
 		return err
 	}
 	if t.process != nil {
 		return verdict.InvalidStep("the library has a client already, and never gets another")
 	}
-	r := protocol.Request{Do: protocol.Open, Options: t.Library.Options}
+	r := protocol.Request{Do: protocol.Open, CA: t.ca, Options: t.Library.Options}
 	members, err := t.Nodes(names)
 	for i := 0; i < len(members) && err == nil; i++ {
 		err = t.addSeed(&r, members[i], where == "a fixed address of node")
@@ -166,10 +206,7 @@ func (t *topic) connect(where, names, with string) error {
 		return err
 	}
 	t.OnClose(t.process.Close)
-	if err := t.perform(r); err != nil {
-		return err
-	}
-	return t.callSucceeds()
+	return t.perform(r)
 }
 
 func (t *topic) addSeed(r *protocol.Request, m *cluster.Member, fixed bool) (err error) {
@@ -190,13 +227,17 @@ func (t *topic) configure(r *protocol.Request, with string) error {
 	case "reads from replicas":
 		r.Replicas = true
 		return t.need(protocol.Replicas)
-	case "a password":
+	case "a password", "a wrong password":
 		if err := t.need(protocol.Login); err != nil {
 			return err
 		}
 		r.User, r.Password, t.Reusable = "library", rand.Text(), false
+		right := r.Password
+		if with == "a wrong password" {
+			r.Password = rand.Text()
+		}
 		return t.Each("every node", func(m *cluster.Member) error {
-			return m.ExpectOK(t.Ctx, "ACL", "SETUSER", r.User, "on", ">"+r.Password, "~*", "&*", "+@all")
+			return m.ExpectOK(t.Ctx, "ACL", "SETUSER", r.User, "on", ">"+right, "~*", "&*", "+@all")
 		})
 	}
 	return nil
@@ -233,6 +274,7 @@ func (t *topic) await(limit time.Duration, done func() bool) error {
 func (t *topic) idle(d time.Duration) error { return t.await(d, func() bool { return false }) }
 
 func (t *topic) take(line protocol.Line) error {
+	t.RecordDialogue(false, line)
 	switch {
 	case line.ID == 0:
 		return t.takeEvent(line)
@@ -255,7 +297,7 @@ func (t *topic) driverError() error {
 const wantPauses = "pauses between attempts"
 
 func (t *topic) doesNotSpin() error {
-	if spinning := t.gates.Findings().Spinning; spinning.Count > 0 {
+	if spinning := t.gates.Findings().Spinning; spinning.Count > 0 && !t.maySpin {
 		return t.demand(false, "spinning: "+spinning.First, wantPauses)
 	}
 	return nil

@@ -18,6 +18,9 @@ func (t *topic) librarySubscriptionActions() []step.Sentence {
 		step.Define(`the library listens to the shard channels? `+step.Texts, t.subscribe),
 		step.Define(`messages are published while a subscription is silent`, t.publishAgain),
 		step.Define(`each subscription has got a message, or the library has reported its end`, t.noneIsSilent),
+		step.Define(`the library stops listening to the shard channel "([^"]*)"`, t.unsubscribe),
+		step.Define(`the library is closed`, t.close),
+		step.Define(`the library has no connection left`, t.hasNoConnection),
 	}
 }
 
@@ -50,18 +53,9 @@ func (t *topic) takeEvent(line protocol.Line) error {
 
 // subscribe returns when a message has come on each channel.
 func (t *topic) subscribe(names string) error {
-	if t.process == nil {
-		return errNoClient
-	}
-	if err := t.need(protocol.Subscribe); err != nil {
-		return err
-	}
 	for _, name := range parse.Quoted(names) {
 		t.channels[name] = &channel{}
-		if err := t.perform(protocol.Request{Do: protocol.Subscribe, Channel: name}); err != nil {
-			return err
-		}
-		if err := t.callSucceeds(); err != nil {
+		if err := t.succeed(protocol.Request{Do: protocol.Subscribe, Channel: name}); err != nil {
 			return err
 		}
 	}
@@ -135,4 +129,56 @@ func (t *topic) noneIsSilent() error {
 	}
 	return t.demand(len(t.silent()) == 0, fmt.Sprintf("silence on %q for %s", t.silent(), seconds(t.Patience)),
 		"a message, or the end of the subscription")
+}
+
+// unsubscribe returns when the channel's node has no subscriber for it.
+func (t *topic) unsubscribe(name string) error {
+	c := t.channels[name]
+	if c == nil {
+		return verdict.InvalidStep("the library does not listen to %q", name)
+	}
+	if err := t.succeed(protocol.Request{Do: protocol.Unsubscribe, Channel: name}); err != nil {
+		return err
+	}
+	c.ended = true
+	publisher, err := t.ClusterClient()
+	if err != nil {
+		return err
+	}
+	defer publisher.Close()
+	for {
+		c.published++
+		reply, err := publisher.Do(name, "SPUBLISH", name, name+strconv.Itoa(c.published))
+		if err != nil {
+			return t.ClientFailure(err)
+		} else if reply.Text == "0" || time.Since(t.last.answered) > callLimit {
+			return t.demand(reply.Text == "0", reply.Text, "no subscriber of the channel")
+		} else if err := t.idle(retryPause); err != nil {
+			return err
+		}
+	}
+}
+
+func (t *topic) close() error { return t.succeed(protocol.Request{Do: protocol.Close}) }
+
+// succeed performs a request that is an ability of its own, and has to succeed.
+func (t *topic) succeed(r protocol.Request) error {
+	if t.process == nil {
+		return errNoClient
+	} else if err := t.need(r.Do); err != nil {
+		return err
+	} else if err := t.perform(r); err != nil {
+		return err
+	}
+	return t.callSucceeds()
+}
+
+func (t *topic) hasNoConnection() error {
+	if t.process == nil {
+		return errNoClient
+	}
+	if err := t.await(min(callLimit, t.Patience), func() bool { return t.gates.Connections() == 0 }); err != nil {
+		return err
+	}
+	return t.demand(t.gates.Connections() == 0, fmt.Sprint(t.gates.Connections()), wantClosed)
 }

@@ -5,7 +5,9 @@
 //	calls.go          the steps that call the library; call.go judges what it answers
 //	faults.go         what the gates do to the client
 //	wire.go           checks and measures what the client has sent
-//	subscriptions.go  shard channels
+//	subscriptions.go  shard channels, and the end of a client
+//	oddities.go       alters the topology that the client reads
+//	threads.go        calls from several threads
 package driven
 
 import (
@@ -32,8 +34,12 @@ type topic struct {
 	last     *call   // the one that steps call "the call"
 	outcome  string  // of the last step that called the library, for a policy
 	channels map[string]*channel
+	// maySpin is set where only a crash or a false answer fails, or the calls of several threads add up.
+	maySpin bool
+	ca      string // the file of the authority, if the gates use TLS
 
 	mutex sync.Mutex
+	odd   *oddity
 	wire  []gate.Exchange // all of the scenario
 	since time.Time       // when the last step began that called the library
 }
@@ -43,7 +49,7 @@ func Steps(w *world.World) step.Topic {
 	t := &topic{World: w, channels: map[string]*channel{}}
 	return step.Topic{
 		Actions: slices.Concat(t.driverActions(), t.libraryCallActions(), t.gateActions(),
-			t.libraryTrafficActions(), t.librarySubscriptionActions()),
+			t.libraryTrafficActions(), t.librarySubscriptionActions(), t.oddityActions(), t.threadActions()),
 	}
 }
 
@@ -53,13 +59,14 @@ const (
 	wantEnd     = "a result or an error"
 	wantMessage = "a message on each channel"
 	wantRead    = "a read that this node answers"
+	wantClosed  = "no open connection"
 	wantRouting = "requests that go to the right node"
 )
 
 // DependsOnTime reports whether a stall may explain that a library has not done what a failure expected.
 func DependsOnTime(expected []string) bool {
 	return len(expected) == 0 ||
-		slices.Contains([]string{wantSuccess, wantEnd, wantMessage, wantRead, wantRouting}, expected[0])
+		slices.Contains([]string{wantSuccess, wantEnd, wantMessage, wantRead, wantClosed, wantRouting}, expected[0])
 }
 
 // demand is a check of the client. Any other check that fails is one of the cluster, and leaves the client unjudged.

@@ -94,11 +94,13 @@ func (t *topic) hasSentReadOnly() error {
 	})
 }
 
+// readAt describes the first read of the last calls that a node has answered, or returns "".
+func (t *topic) readAt(name string) string {
+	return t.first(func(e *gate.Exchange) bool { return e.Node == name && e.Command() == "get" && e.Executed() != nil })
+}
+
 func (t *topic) hasAnswered(name string) error {
-	read := t.first(func(e *gate.Exchange) bool {
-		return e.Node == name && e.Command() == "get" && e.Executed() != nil
-	})
-	return t.demand(read != "", "none at node "+name, wantRead)
+	return t.demand(t.readAt(name) != "", "none at node "+name, wantRead)
 }
 
 func (t *topic) hasLoggedIn() error {

@@ -1,4 +1,6 @@
-package driver
+// Package goredis is the driver of go-redis. It imports nothing of the harness but package protocol, so that it can be
+// built with another version of the library.
+package goredis
 
 import (
 	"bytes"
@@ -6,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -13,12 +16,22 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
 )
 
-// goRedis is the driver of go-redis.
-type goRedis struct{ client *redis.ClusterClient }
+type goRedis struct {
+	client *redis.ClusterClient
+	// A PubSub has one connection, so an application needs one for each node.
+	byNode, byChannel map[string]*redis.PubSub
+}
 
-func newGoRedis() (protocol.Greeting, protocol.Client) {
-	return protocol.Greeting{Library: "go-redis", Version: redis.Version(), Can: protocol.Abilities,
-		Options: map[string]string{"retries": "MaxRedirects", "recovery": "ClusterStateReloadInterval"}}, &goRedis{}
+// New returns the driver and its greeting.
+func New() (protocol.Greeting, protocol.Client) {
+	g := protocol.Greeting{Library: "go-redis", Version: redis.Version(), Can: protocol.Abilities,
+		Options: map[string]string{"retries": "MaxRedirects", "recovery": "ClusterStateReloadInterval"}}
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[redis.ClusterOptions]()) {
+		if field.IsExported() && field.Type.Kind() != reflect.Func {
+			g.Accepts = append(g.Accepts, field.Name)
+		}
+	}
+	return g, &goRedis{byNode: map[string]*redis.PubSub{}, byChannel: map[string]*redis.PubSub{}}
 }
 
 func (g *goRedis) Do(r protocol.Request, tell func(protocol.Line)) ([]any, error) {
@@ -35,7 +48,14 @@ func (g *goRedis) Do(r protocol.Request, tell func(protocol.Line)) ([]any, error
 	case r.Do == protocol.Open:
 		return nil, g.open(r)
 	case r.Do == protocol.Subscribe:
-		go listen(g.client.SSubscribe(ctx, r.Channel), tell)
+		return nil, g.subscribe(ctx, r.Channel, tell)
+	case r.Do == protocol.Unsubscribe:
+		return nil, g.byChannel[r.Channel].SUnsubscribe(ctx, r.Channel)
+	case r.Do == protocol.Close:
+		for _, subscription := range g.byNode {
+			err = errors.Join(err, subscription.Close())
+		}
+		return nil, errors.Join(err, g.client.Close())
 	case r.Do == protocol.Call:
 		commands = []redis.Cmder{goRedisCommand(ctx, g.client, r.Commands[0])}
 	case r.Do == protocol.Pipeline:
@@ -58,7 +78,11 @@ func (g *goRedis) Do(r protocol.Request, tell func(protocol.Line)) ([]any, error
 
 func (g *goRedis) open(r protocol.Request) error {
 	timeout := time.Duration(r.TimeoutMillis) * time.Millisecond
-	options := &redis.ClusterOptions{ReadOnly: r.Replicas, Username: r.User, Password: r.Password,
+	secured, err := r.TLS()
+	if err != nil {
+		return err
+	}
+	options := &redis.ClusterOptions{ReadOnly: r.Replicas, Username: r.User, Password: r.Password, TLSConfig: secured,
 		DialTimeout: timeout, ReadTimeout: timeout}
 	for _, seed := range r.Seeds {
 		options.Addrs = append(options.Addrs, seed.String())
@@ -107,6 +131,22 @@ func goRedisValue(command redis.Cmder) any {
 		return c.Val()
 	}
 	return command.(interface{ Val() string }).Val()
+}
+
+func (g *goRedis) subscribe(ctx context.Context, channel string, tell func(protocol.Line)) error {
+	node, err := g.client.MasterForKey(ctx, channel)
+	if err != nil {
+		return err
+	}
+	addr := node.Options().Addr
+	if g.byNode[addr] == nil {
+		g.byNode[addr] = g.client.SSubscribe(ctx, channel)
+		go listen(g.byNode[addr], tell)
+	} else {
+		err = g.byNode[addr].SSubscribe(ctx, channel)
+	}
+	g.byChannel[channel] = g.byNode[addr]
+	return err
 }
 
 func listen(subscription *redis.PubSub, tell func(protocol.Line)) {
