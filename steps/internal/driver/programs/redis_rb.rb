@@ -12,12 +12,16 @@ def tell(line)
   $stdout.write("#{JSON.generate(line)}\n")
 end
 
-def connect(request)
-  seeds = request[:seeds].map { |seed| seed.slice(:host, :port) }
+def options_of(request)
   options = { replica: request[:replicas], username: request[:user], password: request[:password] }.compact
   options.merge!(ssl: true, ssl_params: { ca_file: request[:ca] }) if request[:ca]
   options[:timeout] = request[:timeoutMillis] / 1000.0 if request[:timeoutMillis]
-  options.merge!(request.fetch(:options, {}))
+  options.merge(request.fetch(:options, {}))
+end
+
+def connect(request)
+  seeds = request[:seeds].map { |seed| seed.slice(:host, :port) }
+  options = options_of(request)
   CLUSTERING ? Redis::Cluster.new(nodes: seeds, **options) : Redis.new(cluster: seeds, **options)
 end
 
