@@ -30,7 +30,8 @@ func (l *lookout) keepsFailures(v *cluster.View, asked time.Time) error {
 			if before != nil {
 				before.marked = true
 			}
-		case before != nil && before.marked && before.epoch == line.ConfigEpoch && time.Since(before.well) < 2*l.NodeTimeout:
+		case before != nil && before.marked && before.epoch == line.ConfigEpoch &&
+			time.Since(before.well) < 2*l.NodeTimeout:
 			return &verdict.Violation{Node: v.Of.Name, Rule: ruleUndo, Text: fmt.Sprintf(
 				"node %s has marked %s as failed and taken that back, both within %s", v.Of.Name, name,
 				time.Since(before.well).Round(time.Millisecond))}
