@@ -75,7 +75,7 @@
       fault: Redis before 7.4 and Valkey before 9.0 can lose the owner of slots for a moment after a failover
       until: "9.0"
     - &overtaken
-      ids: [bus/successors/4]
+      ids: [bus/successors/4, bus/successors/7]
       because: A frame from the time before a replica took over makes it a replica again, and takes its slots away
       source: https://github.com/redis/redis/pull/13055
       fault: Redis before 7.4 and Valkey 7.2 can lose the owner of slots for a moment when a frame is late
@@ -473,6 +473,11 @@
     - *reelected
     - *untold
     - *outrun
+    - &demoted
+      ids: [bus/successors/7]
+      because: A frame from the time before a replica took over leaves its slots alone, but makes it a replica again
+      source: https://github.com/valkey-io/valkey/pull/1777
+      fault: Redis, and early releases of Valkey 8.0, can list a replica with slots when a frame is late
     - *dismissed
     - *unsaved
     - *unwritten
@@ -518,6 +523,7 @@
     - *reelected
     - *untold
     - *outrun
+    - *demoted
     - *dismissed
     - *unsaved
     - *unwritten
@@ -580,6 +586,7 @@
     - *reelected
     - *untold
     - *outrun
+    - *demoted
     - *dismissed
     - *unsaved
     - *unwritten
@@ -681,6 +688,7 @@
     - *unvoted
     - *reelected
     - *outrun
+    - *demoted
     - *dismissed
     - *unsaved
     - *unwritten
@@ -704,6 +712,10 @@
   checked: valkey-server 8.1.7
   differs:
     - *hasty
+    - ids: [failure/overtaken/3]
+      because: Only the claim of a primary resets an election, and only if its epoch is not yet known from another node
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Valkey 8.1 to 9.1, a shard can stay down for four more node timeouts if another has a manual failover
     - *unlocked
     - *unsized
     - *torn

@@ -66,6 +66,17 @@ Feature: A replica and its changing primaries
       When a ping that puppet Y sent as a replica of puppet X arrives late at node A
       Then node A names Y as the owner of slot 866
 
+    @id:bus/successors/7 @must @since:7.2 @needs:puppet
+    Scenario: A late ping from its time as a replica does not make the new primary a replica
+      Given puppet Y becomes a replica of puppet X
+      And within 1 node timeout node A lists Y as a replica of X
+      And puppet X stops answering
+      And puppet Y becomes a primary without slots
+      And puppet Y claims slots 0-16383 with config epoch 99
+      And within 2 node timeouts node A lists A as a replica of Y
+      When a ping that puppet Y sent as a replica of puppet X arrives late at node A
+      Then node A lists Y as a primary
+
   Rule: In a manual failover, a replica waits for the offset of its own primary
 
     @id:bus/successors/5 @must @core @needs:puppet @cmd:cluster-failover

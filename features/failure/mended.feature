@@ -33,10 +33,11 @@ Feature: Fixed bugs of replication
         | SET hello x | simple "OK" |
         | WAIT 1 4000 | integer 1   |
 
-    @id:failure/channels/1 @must @needs:config @cmd:cluster-replicate @cmd:hsetex
+    @id:failure/channels/1 @must @needs:config @needs:hexpire @cmd:cluster-replicate @cmd:hexpire
     Scenario: A replica that asks for its snapshot on a second connection gets keys of the newest format too
       Given a cluster of 1 primary and 1 node without slots
       And "dual-channel-replication-enabled" is set to "yes" on every node
-      And "HSETEX hello EX 1000 FIELDS 1 field x" sent to node A gives integer 1
+      And "HSET hello field x" sent to node A gives integer 1
+      And "HEXPIRE hello 1000 FIELDS 1 field" sent to node A gives array [integer 1]
       When a client sends "CLUSTER REPLICATE <A.id>" to node B
       Then within 10 node timeouts the key count of node B is 1

@@ -47,6 +47,29 @@ Feature: Failovers that must not get stuck
       And puppet X claims slot 0 with config epoch 12
       Then within 5 node timeouts node A1 gives node A1 config epoch 13
 
+    @id:failure/overtaken/3 @must @since:7.2 @needs:puppet @needs:kill @needs:config
+    Scenario: A replica tries again at once if it learns of the other election from the replaced primary
+      Given a cluster of 1 primary with 1 replica each
+      And every replica is in sync
+      And a puppet X joins
+      And a puppet Y joins
+      And a puppet Z joins
+      And puppet X claims slot 0 with config epoch 10
+      And puppet Y claims slot 1 with config epoch 11
+      And puppet Z becomes a replica of puppet X
+      And within 1 node timeout every node lists Z as a replica of X
+      And within 1 node timeout every node names Y as the owner of slot 1
+      And "cluster-node-timeout" is set to "60000" on node A1
+      When node A is killed
+      And puppet X sends node A1 a fail frame about node A
+      And within 5 node timeouts node A1 has sent puppet X an auth-req
+      And within 1 node timeout node A1 has sent puppet Y an auth-req
+      And puppet Y votes for everybody
+      And puppet Z votes for everybody
+      And puppet X is replaced by puppet Z with config epoch 12, and says so first
+      And puppet Z claims slot 0 with config epoch 12
+      Then within 5 node timeouts node A1 gives node A1 config epoch 13
+
   Rule: A primary that refuses a vote because of an outdated claim sends the replica an UPDATE
 
     @id:failure/outdated/1 @must @slow @needs:proxy @needs:kill

@@ -62,6 +62,7 @@ func (m protocol) receiveUpdate(f *bus.Frame) {
 	}
 	m.setAsPrimary(p)
 	p.ConfigEpoch = u.ConfigEpoch
+	m.abandonOutdatedElection(u.ConfigEpoch)
 	m.changed()
 	m.save(true)
 	m.adoptClaims(p, u.ConfigEpoch, &u.Slots)

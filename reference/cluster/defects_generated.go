@@ -1350,17 +1350,17 @@ func (m *Machine) twinOfVerifyData(now clock.Instant) {
 // one.
 func (m *Machine) Version() uint64 { return protocol{m}.Version() }
 
-func (m *Machine) abandonOutdatedElection(f *bus.Frame) {
+func (m *Machine) abandonOutdatedElection(claimed uint64) {
 	if m.defects == (defect.Set{}) {
-		protocol{m}.abandonOutdatedElection(f)
+		protocol{m}.abandonOutdatedElection(claimed)
 	} else {
-		m.twinAbandonOutdatedElection(f)
+		m.twinAbandonOutdatedElection(claimed)
 	}
 }
 
-func (m *Machine) twinAbandonOutdatedElection(f *bus.Frame) {
-	if m.election.requested && f.Primary.IsZero() && f.ConfigEpoch >= m.election.epoch && !m.defects.Has(defect.ElectionOnce) {
-		m.note(ElectionReset, nil, m.election.epoch, fmt.Sprintf("a primary claims epoch %d", f.ConfigEpoch))
+func (m *Machine) twinAbandonOutdatedElection(claimed uint64) {
+	if m.election.requested && claimed >= m.election.epoch && !m.defects.Has(defect.ElectionOnce) {
+		m.note(ElectionReset, nil, m.election.epoch, fmt.Sprintf("a primary claims epoch %d", claimed))
 		m.election = election{scheduledAt: never}
 		m.wantFailover = true
 	}
@@ -2511,7 +2511,9 @@ func (m *Machine) twinLearnHeader(sender *Peer, f *bus.Frame) {
 		sender.ConfigEpoch = epoch
 		m.changed()
 		m.save(true)
-		m.abandonOutdatedElection(f)
+		if f.Primary.IsZero() {
+			m.abandonOutdatedElection(epoch)
+		}
 		m.wantFailover = m.wantFailover || m.election.ahead > 0 // it may be our turn
 	}
 	if (f.Offset == 0) != (sender.Offset == 0) {
@@ -2719,6 +2721,7 @@ func (m *Machine) twinLearnSuccessor(old, successor *Peer, epoch uint64) bool {
 	if m.defects.Has(defect.ReplacedKeepsSlots) {
 		return true
 	}
+	m.abandonOutdatedElection(epoch) // its own claim will be no news
 	slots := *old.Slots
 	for s := range slots.All() {
 		m.bind(s, successor)
@@ -3353,6 +3356,7 @@ func (m *Machine) twinReceiveUpdate(f *bus.Frame) {
 	if !m.defects.Has(defect.UpdateKeepsEpoch) {
 		p.ConfigEpoch = u.ConfigEpoch
 	}
+	m.abandonOutdatedElection(u.ConfigEpoch)
 	m.changed()
 	m.save(true)
 	if m.defects.Has(defect.UpdateOverrules) {

@@ -224,9 +224,9 @@ func (m protocol) receiveVote(sender *Peer, f *bus.Frame) {
 
 // abandonOutdatedElection ends an election that can no longer be won because a primary has claimed its epoch or a later
 // one. The next election may start at once.
-func (m protocol) abandonOutdatedElection(f *bus.Frame) {
-	if m.election.requested && f.Primary.IsZero() && f.ConfigEpoch >= m.election.epoch {
-		m.note(ElectionReset, nil, m.election.epoch, fmt.Sprintf("a primary claims epoch %d", f.ConfigEpoch))
+func (m protocol) abandonOutdatedElection(claimed uint64) {
+	if m.election.requested && claimed >= m.election.epoch {
+		m.note(ElectionReset, nil, m.election.epoch, fmt.Sprintf("a primary claims epoch %d", claimed))
 		m.election = election{scheduledAt: never}
 		m.wantFailover = true
 	}

@@ -120,7 +120,9 @@ func (m protocol) learnHeader(sender *Peer, f *bus.Frame) {
 		sender.ConfigEpoch = epoch
 		m.changed()
 		m.save(true)
-		m.abandonOutdatedElection(f)
+		if f.Primary.IsZero() {
+			m.abandonOutdatedElection(epoch)
+		}
 		m.wantFailover = m.wantFailover || m.election.ahead > 0 // it may be our turn
 	}
 	if (f.Offset == 0) != (sender.Offset == 0) {
@@ -195,6 +197,7 @@ func (m protocol) learnSuccessor(old, successor *Peer, epoch uint64) bool {
 	}
 	m.setAsPrimary(successor)
 	successor.ConfigEpoch = epoch
+	m.abandonOutdatedElection(epoch) // its own claim will be no news
 	slots := *old.Slots
 	for s := range slots.All() {
 		m.bind(s, successor)

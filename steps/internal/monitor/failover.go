@@ -82,10 +82,14 @@ func (h *History) lostElection(lost, next frame, delay time.Duration) *Breach {
 	overtaking := slices.DeleteFunc(h.arrived(claim, lost.from, next.at),
 		func(c frame) bool { return c.epoch < lost.epoch })
 	if len(overtaking) > 0 {
-		heard := overtaking[0]
+		heard, how := overtaking[0], "heard"
+		if slices.ContainsFunc(slices.Concat(h.arrived(hearsay, lost.from, heard.at),
+			h.arrived(update, lost.from, heard.at)), func(f frame) bool { return f.epoch == heard.epoch }) {
+			how = "first heard from others"
+		}
 		if next.at.Sub(lost.at) >= h.retryAfter()-h.nodeTimeout && next.at.Sub(heard.at) > delay+h.nodeTimeout {
-			return &Breach{Rule: ruleOvertaken, Node: lost.from, Text: fmt.Sprintf("node %s had heard that %s has "+
-				"config epoch %d, and waited %s longer before it gave up its election in epoch %d", lost.from,
+			return &Breach{Rule: ruleOvertaken, Node: lost.from, Text: fmt.Sprintf("node %s had %s that %s has "+
+				"config epoch %d, and waited %s longer before it gave up its election in epoch %d", lost.from, how,
 				heard.from, heard.epoch, next.at.Sub(heard.at).Round(time.Millisecond), lost.epoch)}
 		}
 		return nil

@@ -61,6 +61,7 @@ const (
 	mfstart   // a replica asks its primary to pause
 	paused    // a primary says that it has paused
 	claim     // a primary announces slots with a config epoch
+	hearsay   // a replica announces the config epoch of its primary
 )
 
 // reign is the time in which a primary announces one config epoch.
@@ -97,7 +98,7 @@ func (h *History) Add(seen bus.Seen) {
 	}
 	add := func(k kind, about string, epoch uint64) {
 		s.kind, s.about, s.epoch = k, h.names[about], epoch
-		if isRepeated := k == suspicion || k == rumour || k == paused || k == claim; isRepeated && h.said[s] {
+		if slices.Contains([]kind{suspicion, rumour, paused, claim, hearsay}, k) && h.said[s] { // these repeat
 			return
 		}
 		h.said[s], h.frames = true, append(h.frames, frame{s, seen.At})
@@ -123,6 +124,9 @@ func (h *History) Add(seen bus.Seen) {
 		if g.Flags&bus.FlagFail != 0 {
 			add(rumour, g.ID, 0)
 		}
+	}
+	if f.Primary != "" {
+		add(hearsay, f.Primary, f.ConfigEpoch)
 	}
 	if s.hasSlots {
 		add(claim, "", f.ConfigEpoch)

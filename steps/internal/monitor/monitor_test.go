@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -172,6 +173,22 @@ func TestFailoversAreJudgedByTheProtocolsDelays(t *testing.T) {
 		s.ask("A1", 9, "B", "C")
 		if got := s.Failover(Outage{Primary: "A", Began: began, Replicas: 1}); ruleOf(got) != c.want {
 			t.Errorf("%s: want a breach of %q, got %+v", name, c.want, got)
+		}
+	}
+}
+
+func TestAnOvertakenElectionSaysWhoToldFirst(t *testing.T) {
+	for epoch, want := range map[uint64]string{8: "had first heard from others that C", 2: "had heard that C"} {
+		s := newStage()
+		s.declare()
+		s.ask("A1", 7)
+		s.send("B1", "A1", bus.Frame{ConfigEpoch: epoch})
+		s.claim("C", "A1", 8, 8)
+		s.pass(5000)
+		s.ask("A1", 9, "B", "C")
+		got := s.Failover(Outage{Primary: "A", Began: began, Replicas: 1})
+		if got == nil || !strings.Contains(got.Text, want) {
+			t.Errorf("after a replica's frame with epoch %d: %+v", epoch, got)
 		}
 	}
 }

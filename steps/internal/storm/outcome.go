@@ -124,6 +124,8 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`^a primary at whose address another node answers`), "failure/usurped/2", nil},
 	{regexp.MustCompile(`^a replica that has missed the last epoch`), "bus/votes/15", nil},
 	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},
+	{regexp.MustCompile(`had first heard from others that`), "failure/overtaken/3", nil},
+	{regexp.MustCompile(`calls \w+ a primary in CLUSTER SLOTS, and not in CLUSTER NODES`), "bus/successors/7", nil},
 	{regexp.MustCompile(`nofailover (true, .* false|false, .* true)$`), "endpoints/saved/1/2", nil},
 	{regexp.MustCompile(`crashed: .*(isPausedActions|areClientsPaused)`), "bus/dirty/3", nil},
 	{regexp.MustCompile(`corrupted cluster config file`), "setup/nodesconf/7", nil},
