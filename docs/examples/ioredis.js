@@ -5,6 +5,7 @@ const { version } = require('ioredis/package.json');
 
 const tell = (line) => console.log(JSON.stringify(line));
 const send = (to, [name, ...words]) => to[name.toLowerCase()](...words);
+const describe = (error) => [error, ...(error.previousErrors ?? [])].join(', after ');
 let cluster;
 
 async function run(request) {
@@ -15,6 +16,7 @@ async function run(request) {
         scaleReads: replicas ? 'slave' : 'master',
         shardedSubscribers: true,
         ...options,
+        ...(options.clusterNodeRetryStrategy && { clusterNodeRetryStrategy: () => options.clusterNodeRetryStrategy }),
         redisOptions: {
           username: user,
           password,
@@ -61,7 +63,7 @@ require('readline').createInterface({ input: process.stdin })
     const request = JSON.parse(text);
     run(request).then(
       (values) => tell({ id: request.id, values }),
-      (error) => tell({ id: request.id, error: String(error) }),
+      (error) => tell({ id: request.id, error: describe(error) }),
     );
   })
   .on('close', () => process.exit());

@@ -1,5 +1,5 @@
-// Package clients makes client libraries usable in scenarios through a common set of verbs. go-redis is linked in.
-// Libraries for other languages are short programs (programs/) that run in their interpreter.
+// Package clients makes client libraries usable in scenarios through a common set of verbs. Each runs in the driver
+// through which `--client` judges it; here the server is judged.
 //
 // The verbs and their results; "" stands for a missing key:
 //
@@ -43,12 +43,14 @@ type Library struct {
 	Open func(ctx context.Context, host, port string, reads Reads) (Client, error)
 }
 
+// The settings are those that the versions of Debian 12 need to survive the loss of a node (docs/clients.md).
 var libraries = []Library{
 	{Name: "go-redis", Missing: func() string { return "" }, Open: openGoRedis},
-	program{"redis-py", "python3", "-c", "redis-py.py", "python3-redis"}.library(),
-	program{"redis-rb", "ruby", "-e", "redis-rb.rb", "ruby-redis-clustering (before Debian 13: ruby-redis)"}.library(),
-	program{"phpredis", "php", "-r", "phpredis.php", "php-cli php-redis"}.library(),
-	program{"node-redis", "node", "-e", "node-redis.js", "nodejs node-redis"}.library(),
+	program{name: "redis-py", spec: "redis-py", isReplaced: true}.library(),
+	program{name: "redis-rb", spec: "redis-rb", isReplaced: true}.library(),
+	program{name: "phpredis", spec: "phpredis", isReplaced: true, timeoutMillis: 5000}.library(),
+	program{name: "node-redis", spec: "node-redis:defaults.socket.reconnectStrategy=false", isReplaced: true,
+		worksAfter: "All the root nodes are unavailable"}.library(),
 }
 
 // Names returns the names of all libraries.
@@ -79,5 +81,3 @@ func Pairs(words []string) (keys, values []string) {
 	}
 	return keys, values
 }
-
-func unknownVerb(verb string) error { return fmt.Errorf("unknown verb %q", verb) }

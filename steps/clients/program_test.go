@@ -2,48 +2,64 @@ package clients
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/clusterspec/clusterspec/steps/internal/driver"
 )
 
-// TestMissingLibraries expects the packages to install, and that another program is not mistaken for the library.
-func TestMissingLibraries(t *testing.T) {
-	for what, c := range map[string]struct{ interpreter, flag, want string }{
-		"no interpreter":          {"no-such-interpreter", "-c", "no such file"},
-		"a program that ends":     {"false", "-c", "exit status 1"},
-		"a program that is wrong": {"echo", "-c", "expected its name and version"},
-	} {
-		p := program{"redis-py", c.interpreter, c.flag, "redis-py.py", "python3-redis"}
-		got := p.library().Missing()
-		if !strings.Contains(got, c.want) || !strings.HasSuffix(got, "apt-get install python3-redis") {
-			t.Errorf("%s: %s", what, got)
-		}
+// scripted returns a library whose driver greets and opens, and then runs a script with the next request in $line.
+func scripted(t *testing.T, p program, script string) Library {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "driver")
+	script = `echo '{"library": "sh"}'
+answer() { echo "$line" | sed "s/,.*/,$1}/"; }
+read -r line; answer '"values":[]'; read -r line
+` + script + "\nread -r line"
+	if err := os.WriteFile(file, []byte(script), 0o644); err != nil {
+		t.Fatal(err)
 	}
+	l, err := driver.Parse("exec:sh " + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Library{Open: func(ctx context.Context, host, port string, reads Reads) (Client, error) {
+		return p.start(ctx, l, host, port, reads)
+	}}
+}
+
+func open(t *testing.T, l Library) Client {
+	t.Helper()
+	c, err := l.Open(t.Context(), "127.0.0.1", "1", FromPrimaries)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
 }
 
 // TestProgramsThatDoNotAnswer expects an error with the reason if a program hangs or ends.
 func TestProgramsThatDoNotAnswer(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
 	for script, want := range map[string]string{
-		`echo '["sh"]'; cat >/dev/null`:               "no answer from the library",
-		`echo '["sh"]'; read line; echo oh no >&2`:    "oh no",
-		`echo '["sh"]'; read line; echo Traceback`:    "the program printed Traceback",
-		`echo '["sh"]'; read l; echo '["error","x"]'`: "x",
+		`cat >/dev/null`:                       "no answer from the library",
+		`echo oh no >&2; exit`:                 "oh no",
+		`echo Traceback`:                       `printed "Traceback"`,
+		`answer '"error":"alas"'`:              "alas",
+		`answer '"values":[{"error":"alas"}]'`: "alas",
+		`answer '"values":[]'`:                 "0 values for 1 commands",
 	} {
-		c, err := run(t.Context(), "sh", "sh", "-c", script)
-		if err != nil {
-			t.Fatal(err)
-		}
-		asked := t.Context()
+		c, limit := open(t, scripted(t, program{}, script)), time.Minute
 		if strings.Contains(script, "cat") {
-			asked = ctx
+			limit = 50 * time.Millisecond
 		}
-		if got, err := c.Do(asked, "get", "k"); err == nil || !strings.Contains(err.Error(), want) {
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		if got, err := c.Do(ctx, "get", "k"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %q, %v", script, got, err)
 		}
-		c.Close()
+		cancel()
 	}
 }
 
@@ -58,22 +74,28 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// TestSupervisor expects an error for the request during which a program crashes, and a new program for the next
-// request.
-func TestSupervisor(t *testing.T) {
-	script := `echo '["sh"]'; read line; case $line in *crash*) kill -SEGV $$;; *) echo '["ok","well"]';; esac; read line`
-	l := Library{Name: "sh", Open: func(ctx context.Context, _, _ string, _ Reads) (Client, error) {
-		return run(ctx, "sh", "sh", "-c", script)
-	}}.Supervised()
-	c, err := l.Open(t.Context(), "", "", FromPrimaries)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	if _, err := c.Do(t.Context(), "crash"); err == nil || !strings.Contains(err.Error(), "segmentation fault") {
-		t.Errorf("a crash: %v", err)
-	}
-	if got, err := c.Do(t.Context(), "work"); err != nil || len(got) != 1 || got[0] != "well" {
-		t.Errorf("after a crash: %q, %v", got, err)
+// TestNewPrograms expects a new client after an error, but a new program after a crash only from a supervisor.
+func TestNewPrograms(t *testing.T) {
+	l := scripted(t, program{isReplaced: true}, `case $line in
+*crash*) kill -SEGV $$;;
+*error*) answer '"error":"alas"'; exit;;
+*) answer '"values":["well"]';;
+esac`)
+	for _, c := range []struct {
+		library    Library
+		key, cause string
+		goesOn     bool
+	}{
+		{l, "error", "alas", true},
+		{l, "crash", "segmentation fault", false},
+		{l.Supervised(), "crash", "segmentation fault", true},
+	} {
+		client := open(t, c.library)
+		if _, err := client.Do(t.Context(), "get", c.key); err == nil || !strings.Contains(err.Error(), c.cause) {
+			t.Errorf("%s: %v", c.key, err)
+		}
+		if got, err := client.Do(t.Context(), "get", "k"); (err == nil && got[0] == "well") != c.goesOn {
+			t.Errorf("after %s: %q, %v", c.key, got, err)
+		}
 	}
 }

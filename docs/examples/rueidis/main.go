@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/redis/rueidis"
@@ -73,13 +74,21 @@ func build(words []string) rueidis.Completed {
 		return b.Incr().Key(words[1]).Build()
 	case "MGET":
 		return b.Mget().Key(words[1:]...).Build()
+	case "MSET":
+		pairs := b.Mset().KeyValue()
+		for pair := range slices.Chunk(words[1:], 2) {
+			pairs = pairs.KeyValue(pair[0], pair[1])
+		}
+		return pairs.Build()
+	case "PUBLISH":
+		return b.Publish().Channel(words[1]).Message(words[2]).Build()
 	default:
 		return b.Eval().Script(words[1]).Numkeys(1).Key(words[3]).Build()
 	}
 }
 
-func listen(channel string) {
-	err := client.Receive(context.Background(), client.B().Ssubscribe().Channel(channel).Build(),
+func listen(channel string, subscribe rueidis.Completed) {
+	err := client.Receive(context.Background(), subscribe,
 		func(m rueidis.PubSubMessage) { tell(object{"channel": m.Channel, "message": m.Message}) })
 	tell(object{"channel": channel, "ended": fmt.Sprint(err)})
 }
@@ -102,7 +111,10 @@ func run(r request) (values any, err error) {
 	case "open":
 		return nil, open(r)
 	case "subscribe":
-		go listen(r.Channel)
+		go listen(r.Channel, client.B().Ssubscribe().Channel(r.Channel).Build())
+		return nil, nil
+	case "listen":
+		go listen(r.Channel, client.B().Subscribe().Channel(r.Channel).Build())
 		return nil, nil
 	case "unsubscribe":
 		return nil, client.Do(ctx, client.B().Sunsubscribe().Channel(r.Channel).Build()).Error()

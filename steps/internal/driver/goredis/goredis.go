@@ -49,6 +49,9 @@ func (g *goRedis) Do(r protocol.Request, tell func(protocol.Line)) ([]any, error
 		return nil, g.open(r)
 	case r.Do == protocol.Subscribe:
 		return nil, g.subscribe(ctx, r.Channel, tell)
+	case r.Do == protocol.Listen:
+		g.byNode[""] = g.client.Subscribe(ctx, r.Channel)
+		go listen(g.byNode[""], tell)
 	case r.Do == protocol.Unsubscribe:
 		return nil, g.byChannel[r.Channel].SUnsubscribe(ctx, r.Channel)
 	case r.Do == protocol.Close:
@@ -112,6 +115,10 @@ func goRedisCommand(ctx context.Context, c redis.Cmdable, words []string) redis.
 		return c.Incr(ctx, words[1])
 	case "MGET":
 		return c.MGet(ctx, words[1:]...)
+	case "MSET":
+		return c.MSet(ctx, words[1:])
+	case "PUBLISH":
+		return c.Publish(ctx, words[1], words[2])
 	}
 	return c.Eval(ctx, words[1], words[3:])
 }

@@ -5,12 +5,14 @@ const { version } = require('redis/package.json');
 
 const major = parseInt(version, 10);
 const tell = (line) => console.log(JSON.stringify(line));
+const read = (file) => file && require('fs').readFileSync(file);
 let cluster;
 
-async function open({ seeds, timeoutMillis, replicas, user, password, ca, options = {} }) {
-  const socket = { ...(ca && { tls: true, ca: require('fs').readFileSync(ca) }), ...options.defaults?.socket };
+async function open({ seeds, timeoutMillis, replicas, user, password, ca, cert, key, options = {} }) {
+  const socket = { ...(ca && { tls: true, ca: read(ca), cert: read(cert), key: read(key) }), ...options.defaults?.socket };
+  if (major < 5 && socket.reconnectStrategy === false) socket.reconnectStrategy = () => new Error('the node is down');
   cluster = createCluster({
-    rootNodes: seeds.map((seed) => ({ socket: { ...socket, ...seed } })),
+    rootNodes: seeds.map((seed) => ({ username: user, password, socket: { ...socket, ...seed } })),
     useReplicas: replicas,
     ...(timeoutMillis && { commandOptions: { timeout: timeoutMillis } }),
     ...options,
@@ -23,7 +25,17 @@ async function open({ seeds, timeoutMillis, replicas, user, password, ca, option
 
 function send(to, [name, ...words]) {
   if (name === 'EVAL') return to.eval(words[0], { keys: words.slice(2) });
+  if (name === 'MSET') return to.mSet(words);
   return name === 'MGET' ? to.mGet(words) : to[name.toLowerCase()](...words);
+}
+
+async function listen(channel) {
+  let subscriber = cluster;
+  if (!cluster.subscribe) { // before 4.6, only single nodes take subscriptions
+    subscriber = cluster.getMasters()[0].client.duplicate();
+    await subscriber.connect();
+  }
+  await subscriber.subscribe(channel, (message, from) => tell({ channel: from, message }));
 }
 
 async function run(request) {
@@ -34,6 +46,8 @@ async function run(request) {
     case 'subscribe':
       await cluster.sSubscribe(channel, (message, from) => tell({ channel: from, message }));
       return [];
+    case 'listen':
+      return listen(channel);
     case 'unsubscribe':
       await cluster.sUnsubscribe(channel);
       return [];

@@ -13,8 +13,9 @@ function connect(array $request): RedisCluster
 {
     $seeds = array_map(fn (array $seed): string => "$seed[host]:$seed[port]", $request['seeds']);
     $timeout = ($request['timeoutMillis'] ?? 0) / 1000;
-    $login = isset($request['password']) ? [$request['user'], $request['password']] : null;
-    $secured = isset($request['ca']) ? [['cafile' => $request['ca']]] : [];
+    $login = isset($request['user']) ? [$request['user'], $request['password']] : $request['password'] ?? null;
+    $own = isset($request['cert']) ? ['local_cert' => $request['cert'], 'local_pk' => $request['key']] : [];
+    $secured = isset($request['ca']) ? [['cafile' => $request['ca']] + $own] : [];
     $client = new RedisCluster(null, $seeds, $timeout, $timeout, false, $login, ...$secured);
     if (isset($request['replicas'])) {
         $client->setOption(RedisCluster::OPT_SLAVE_FAILOVER, RedisCluster::FAILOVER_DISTRIBUTE_SLAVES);
@@ -32,6 +33,7 @@ function send(RedisCluster $client, array $words): mixed
     return match ($name) {
         'EVAL' => $client->eval($words[0], array_slice($words, 2), 1),
         'MGET' => $client->mget($words),
+        'MSET' => $client->mset(array_column(array_chunk($words, 2), 1, 0)),
         default => $client->$name(...$words),
     };
 }
@@ -46,7 +48,7 @@ function translate(RedisCluster $client, string $name, mixed $value): mixed
         return $value;
     }
     $error = $client->getLastError();
-    return $error === null && $name !== 'SET' && $name !== 'INCR' ? null : throw new Exception($error ?? 'false');
+    return $error === null && in_array($name, ['GET', 'MGET', 'EVAL']) ? null : throw new Exception($error ?? 'false');
 }
 
 /**
@@ -59,6 +61,11 @@ function run(RedisCluster $client, array $request): array
         return $client->close() ? [] : throw new Exception('close has failed');
     }
     $client->clearLastError();
+    if ($request['do'] === 'listen') {
+        $onMessage = fn (mixed $_, string $from, string $message) => tell(['channel' => $from, 'message' => $message]);
+        $client->subscribe([$request['channel']], $onMessage);
+        throw new Exception($client->getLastError() ?? 'subscribe has returned');
+    }
     if (isset($request['watch']) && !$client->watch($request['watch'])) {
         throw new Exception($client->getLastError() ?? 'WATCH has failed');
     }

@@ -32,9 +32,10 @@ def connect(request: dict[str, Any]) -> Any:
     if "replicas" in request:
         options["read_from_replicas"] = True
     if "password" in request:
-        options["username"], options["password"] = request["user"], request["password"]
+        options["username"], options["password"] = request.get("user"), request["password"]
     if "ca" in request:
         options["ssl"], options["ssl_ca_certs"] = True, request["ca"]
+        options["ssl_certfile"], options["ssl_keyfile"] = request.get("cert"), request.get("key")
     seeds = [ClusterNode(seed["host"], seed["port"]) for seed in request["seeds"]]
     return RedisCluster(startup_nodes=seeds, **options)
 
@@ -75,25 +76,38 @@ def close(client: Any) -> None:
     client.close()
 
 
-def send(to: Any, commands: list[list[str]]) -> list[Any]:
-    return [to.eval(words[0], 1, words[2]) if name == "EVAL" else getattr(to, name.lower())(*words)
-            for name, *words in commands]
+def listen_plainly(client: Any, channel: str) -> None:
+    subscription = client.pubsub(ignore_subscribe_messages=True)
+    subscription.subscribe(channel)
+    for got in subscription.listen():
+        tell({"channel": got["channel"], "message": got["data"]})
+
+
+def send(to: Any, name: str, *words: str) -> Any:
+    if name == "EVAL":
+        return to.eval(words[0], 1, words[2])
+    if name == "MSET":
+        return to.mset(dict(zip(words[::2], words[1::2])))
+    return getattr(to, name.lower())(*words)
 
 
 def run(client: Any, request: dict[str, Any]) -> Any:
     if request["do"] == "subscribe":
         return subscribe(client, request["channel"])
+    if request["do"] == "listen":
+        return listen_plainly(client, request["channel"])
     if request["do"] == "unsubscribe":
         return subscriptions[0].sunsubscribe(request["channel"])
     if request["do"] == "close":
         return close(client)
     if request["do"] == "call":
-        return send(client, request["commands"])
+        return [send(client, *request["commands"][0])]
     with client.pipeline(transaction=request["do"] == "transaction" or None) as pipeline:
         if "watch" in request:
             pipeline.watch(request["watch"])
             pipeline.multi()
-        send(pipeline, request["commands"])
+        for command in request["commands"]:
+            send(pipeline, *command)
         return pipeline.execute()
 
 

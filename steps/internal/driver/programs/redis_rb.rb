@@ -12,9 +12,17 @@ def tell(line)
   $stdout.write("#{JSON.generate(line)}\n")
 end
 
+def tls_of(request)
+  return { ca_file: request[:ca] } unless request[:cert]
+
+  require 'openssl'
+  { ca_file: request[:ca], cert: OpenSSL::X509::Certificate.new(File.read(request[:cert])),
+    key: OpenSSL::PKey.read(File.read(request[:key])) }
+end
+
 def options_of(request)
   options = { replica: request[:replicas], username: request[:user], password: request[:password] }.compact
-  options.merge!(ssl: true, ssl_params: { ca_file: request[:ca] }) if request[:ca]
+  options.merge!(ssl: true, ssl_params: tls_of(request)) if request[:ca]
   options[:timeout] = request[:timeoutMillis] / 1000.0 if request[:timeoutMillis]
   options.merge(request.fetch(:options, {}))
 end
@@ -39,6 +47,10 @@ rescue StandardError => e
   tell(channel: channel, ended: e.inspect)
 end
 
+def listen_plainly(client, channel)
+  client.subscribe(channel) { |on| on.message { |from, message| tell(channel: from, message: message) } }
+end
+
 def transaction(client, request)
   queue = ->(to) { to.multi { |inner| send_all(inner, request[:commands]) } || raise('a watched key has changed') }
   request[:watch] ? client.watch(request[:watch], &queue) : queue.call(client)
@@ -49,6 +61,7 @@ def run(client, request)
   when 'call' then send_all(client, request[:commands])
   when 'pipeline' then client.pipelined { |to| send_all(to, request[:commands]) }
   when 'transaction' then transaction(client, request)
+  when 'listen' then listen_plainly(client, request[:channel])
   when 'close' then client.close.then { [] }
   else Thread.new { listen(client, request[:channel]) } && []
   end

@@ -24,6 +24,10 @@ const (
 	Close       = "close"
 )
 
+// Listen is like Subscribe, for a plain channel, and need not be answered. Only the drivers that ship get it, when a
+// server is judged. So it is with MSET, PUBLISH, Cert, Key, and a Password without a User.
+const Listen = "listen"
+
 // The other abilities.
 const (
 	Watch    = "watch"
@@ -65,6 +69,9 @@ type Request struct {
 	User          string         `json:"user,omitempty"`
 	Password      string         `json:"password,omitempty"`
 	CA            string         `json:"ca,omitempty"` // the file with the authority's certificate, for TLS
+	Cert          string         `json:"cert,omitempty"`
+	Key           string         `json:"key,omitempty"`
+	Secured       *tls.Config    `json:"-"` // in place of the files, for a driver in the harness's process
 	Options       map[string]any `json:"options,omitempty"`
 
 	Commands [][]string `json:"commands,omitempty"`
@@ -76,8 +83,8 @@ type Request struct {
 
 // TLS returns the configuration that Open asks for, or nil.
 func (r Request) TLS() (*tls.Config, error) {
-	if r.CA == "" {
-		return nil, nil
+	if r.CA == "" || r.Secured != nil {
+		return r.Secured, nil
 	}
 	authority, err := os.ReadFile(r.CA)
 	config := &tls.Config{RootCAs: x509.NewCertPool()}
@@ -113,6 +120,15 @@ type Client interface {
 	Do(r Request, tell func(Line)) ([]any, error)
 }
 
+// Answer has a client carry out a request.
+func Answer(c Client, r Request, tell func(Line)) {
+	if values, err := c.Do(r, tell); err != nil {
+		tell(Line{ID: r.ID, Error: new(err.Error())})
+	} else {
+		tell(Line{ID: r.ID, Values: values})
+	}
+}
+
 // Serve is the loop of a driver in Go.
 func Serve(in io.Reader, out io.Writer, g Greeting, c Client) error {
 	var writing sync.Mutex
@@ -121,13 +137,6 @@ func Serve(in io.Reader, out io.Writer, g Greeting, c Client) error {
 		writing.Lock()
 		defer writing.Unlock()
 		_ = lines.Encode(l) // if the harness is gone, the input ends too
-	}
-	answer := func(r Request) {
-		if values, err := c.Do(r, tell); err != nil {
-			tell(Line{ID: r.ID, Error: new(err.Error())})
-		} else {
-			tell(Line{ID: r.ID, Values: values})
-		}
 	}
 	if err := lines.Encode(g); err != nil {
 		return err
@@ -140,9 +149,9 @@ func Serve(in io.Reader, out io.Writer, g Greeting, c Client) error {
 			return fmt.Errorf("reading a request: %w", err)
 		}
 		if r.Thread {
-			go answer(r)
+			go Answer(c, r, tell)
 		} else {
-			answer(r)
+			Answer(c, r, tell)
 		}
 	}
 }
