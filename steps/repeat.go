@@ -29,7 +29,7 @@ func mergeRuns(runs []reports.Result) reports.Result {
 	}
 	one.Runs, one.Passed = len(runs), passed
 	one.Unpassed = slices.DeleteFunc(slices.Clone(runs), hasPassed)
-	one.Waits = mergeWaits(runs)
+	one.Waits, one.Policies = mergeWaits(runs), mergePolicies(runs)
 	if passed > 0 && passed < len(runs) {
 		one.Reason = fmt.Sprintf("passed %d of %d times; otherwise %s: %s", passed, len(runs), one.Verdict, one.Reason)
 		one.Verdict = reports.Flaky
