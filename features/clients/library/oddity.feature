@@ -35,8 +35,10 @@ Feature: A library survives unusual and damaged replies
       And the library reads every key
       And node A refuses key "auk" with "<reply>" once
       When the library sends "GET auk"
+      And the outcome is noted as "MOVED with <damage>"
       And the library is idle for 1 second
-      Then the outcome is noted as "MOVED with <damage>"
+      And the library repeats "GET bear" while that fails
+      Then the call succeeds
 
       Examples:
         | damage              | reply                    |

@@ -49,13 +49,20 @@ Feature: A library keeps a transaction whole
       Then the transaction was executed as a whole or not at all
       And the call fails
 
+    @id:library/transaction/8 @must @needs:config
+    Scenario: A command is refused while it is queued
+      Given "min-replicas-to-write" is set to "1" on every node
+      When the library sends a transaction of "INCR {auk}count", "GET auk"
+      Then the call fails, and it is noted as "EXECABORT tells its cause" whether its error has "good replicas"
+
   Rule: WATCH holds on one connection only
 
     @id:library/transaction/5 @must
     Scenario: A transaction is not sent on a new connection without its WATCH
       Given the connection breaks before the next "MULTI"
       When the library sends a transaction of "INCR {auk}count" that watches "auk"
-      Then no transaction was executed on a connection without WATCH
+      Then the outcome is noted as "connection breaks after WATCH"
+      And no transaction was executed on a connection without WATCH
 
     @id:library/transaction/6 @must
     Scenario: A transaction is not sent to the new owner without its WATCH

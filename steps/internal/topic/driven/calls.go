@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/gate"
@@ -31,6 +32,7 @@ func (t *topic) libraryCallActions() []step.Sentence {
 		step.Define(`the call succeeds`, t.callSucceeds),
 		step.Define(`the call fails`, t.callFails),
 		step.Define(`the call fails, and its error tells of the login`, t.failsAtLogin),
+		step.Define(`the call fails, and it is noted as "([^"]*)" whether its error has "([^"]*)"`, t.noteCause),
 		step.Define(`the call ends`, t.callEnds),
 		step.Define(`the outcome is noted as "([^"]*)"`, t.note),
 	}
@@ -275,6 +277,18 @@ func (t *topic) failsAtLogin() error {
 		return err
 	}
 	return t.demand(aboutLogin.MatchString(asJSON(t.last.answer)), t.last.problem(), "an error that tells of the login")
+}
+
+// noteCause reports whether the caller learns why a call has failed.
+func (t *topic) noteCause(what, cause string) error {
+	if err := t.callFails(); err != nil {
+		return err
+	}
+	t.outcome = "no"
+	if strings.Contains(asJSON(t.last.answer), cause) {
+		t.outcome = "yes"
+	}
+	return t.note(what)
 }
 
 func (t *topic) callEnds() error {
