@@ -35,6 +35,11 @@
         until then
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
       fault: With a node timeout below two seconds, a restarted primary of Redis or Valkey can declare a node failed alone
+    - &carried
+      ids: [bus/elections/14]
+      because: The count of votes is cleared when an election is scheduled, but its epoch is set only when it begins
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Redis and Valkey, a late vote counts for the next election, which can then be won without a majority
     - &slotless
       ids: [failure/detection/7]
       because: The opinion of a primary without slots counts, although the majority is that of the primaries with slots
@@ -289,6 +294,7 @@
   checked: redis-server 7.0.15
   differs:
     - *hasty
+    - *carried
     - &unsized
       ids: [distribution/replicas/7]
       because: The command creates or extends the key, but is not replicated if every operation overflows
@@ -342,6 +348,7 @@
   checked: redis-server 7.2.6
   differs:
     - *hasty
+    - *carried
     - &unlocked
       ids: [setup/nodesconf/16]
       because: Each save replaces nodes.conf by a new file, and the lock stays on the old one
@@ -433,6 +440,7 @@
   checked: redis-server 7.4.1
   differs:
     - *hasty
+    - *carried
     - &unloaded
       ids: [multikey/scripts/25]
       because: A script that EVAL had run before SCRIPT LOAD is still removed to make room for others
@@ -498,6 +506,7 @@
   checked: redis-server 8.0.2
   differs:
     - *hasty
+    - *carried
     - *unloaded
     - *unlocked
     - *wordless
@@ -543,6 +552,7 @@
   checked: a candidate of redis-server 8.8
   differs:
     - *hasty
+    - *carried
     - *unloaded
     - *unlocked
     - *wordless
@@ -605,6 +615,7 @@
   checked: valkey-server 7.2.13
   differs:
     - *hasty
+    - *carried
     - *unlocked
     - *wordless
     - *unsized
@@ -639,6 +650,7 @@
   checked: valkey-server 8.0.9
   differs:
     - *hasty
+    - *carried
     - *unlocked
     - *wordless
     - *unsized
@@ -712,6 +724,7 @@
   checked: valkey-server 8.1.7
   differs:
     - *hasty
+    - *carried
     - ids: [failure/overtaken/3]
       because: Only the claim of a primary resets an election, and only if its epoch is not yet known from another node
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c

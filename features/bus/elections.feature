@@ -159,3 +159,17 @@ Feature: Elections
       When puppet X answers the last request for its vote
       And puppet Y answers the last request for its vote
       Then for 1 node timeout nodes A1 are replicas
+
+    @id:bus/elections/14 @must @slow @needs:puppet @needs:kill
+    Scenario: A late vote does not count for the election that is about to begin
+      Given a puppet Z joins as a replica of node A
+      When node A is killed
+      And puppet Z says that its primary has failed, and that its own offset is 1000000000
+      And puppet X says that node A may be failing
+      And puppet Y says that node A may be failing
+      Then within 5 node timeouts node A1 has sent puppet X an auth-req
+      And within 1 node timeout node A1 has sent puppet Y an auth-req
+      And for 3 node timeouts nodes A1 are replicas
+      When puppet Y votes for everybody
+      And puppet X answers the last request of node A1 again and again, until it gets the next
+      Then for 1 node timeout nodes A1 are replicas

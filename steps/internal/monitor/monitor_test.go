@@ -77,6 +77,20 @@ func TestAFormerIDFailsWithoutAMajority(t *testing.T) {
 	}
 }
 
+func TestLateVotesAreNamed(t *testing.T) {
+	for millis, isLate := range map[int]bool{500: true, 3000: false} {
+		s := newStage()
+		s.declare()
+		s.ask("A1", 7, "B")
+		s.pass(millis)
+		s.ask("A1", 8, "C")
+		s.claim("A1", "B", 8, 8)
+		if b := s.Breach(); b == nil || strings.Contains(b.Text, "late votes of [B]") != isLate {
+			t.Errorf("after %d ms: %+v", millis, b)
+		}
+	}
+}
+
 func TestEachRuleNoticesItsBreach(t *testing.T) {
 	right := newStage()
 	right.declare()

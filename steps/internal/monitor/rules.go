@@ -103,11 +103,17 @@ func (h *History) claimWithoutVotes() (node, how string) {
 		if len(claims) == 0 || slices.Contains(h.newcomers, e.from) {
 			continue
 		}
-		voters := senders(h.arrived(vote, e.from, claims[0].at), func(v frame) bool { return v.epoch >= e.epoch })
-		if len(voters) < h.majority() {
-			return e.from, fmt.Sprintf("claimed slots with the epoch %d of its election, after the votes of only %v",
-				e.epoch, voters)
+		votes := h.arrived(vote, e.from, claims[0].at)
+		voters := senders(votes, func(v frame) bool { return v.epoch >= e.epoch })
+		if len(voters) >= h.majority() {
+			continue
 		}
+		how = fmt.Sprintf("claimed slots with the epoch %d of its election, after the votes of only %v", e.epoch, voters)
+		late := senders(votes, func(v frame) bool { return v.epoch < e.epoch && e.at.Sub(v.at) < 2*h.nodeTimeout })
+		if len(voters)+len(late) >= h.majority() {
+			how += fmt.Sprintf(", and late votes of %v for an earlier one", late)
+		}
+		return e.from, how
 	}
 	return "", ""
 }

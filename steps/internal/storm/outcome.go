@@ -60,6 +60,9 @@ func judge(s *script, played *record.Played) *outcome {
 			return o
 		}
 	}
+	if o.verdict == reports.HarnessError && played.Stalled { // such as a node that has not started in time
+		o.verdict, o.reason = reports.Inconclusive, "this machine has stalled: "+o.reason
+	}
 	if o.verdict != reports.Fail {
 		return o
 	}
@@ -124,6 +127,7 @@ var knownFaults = []struct {
 	{regexp.MustCompile(`^a primary at whose address another node answers`), "failure/usurped/2", nil},
 	{regexp.MustCompile(`^a replica that has missed the last epoch`), "bus/votes/15", nil},
 	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},
+	{regexp.MustCompile(`and late votes of .* for an earlier one`), "bus/elections/14", nil},
 	{regexp.MustCompile(`had first heard from others that`), "failure/overtaken/3", nil},
 	{regexp.MustCompile(`calls \w+ a primary in CLUSTER SLOTS, and not in CLUSTER NODES`), "bus/successors/7", nil},
 	{regexp.MustCompile(`nofailover (true, .* false|false, .* true)$`), "endpoints/saved/1/2", nil},

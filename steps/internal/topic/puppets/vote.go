@@ -20,6 +20,8 @@ func (t *topic) puppetVoteActions() []step.Sentence {
 			Formerly(`puppet ` + step.Puppet + ` asks node ` + step.Node + ` to hand over`),
 		step.Define(`puppet `+step.Puppet+` votes for (nobody|everybody)( in the epoch before)?`, t.puppetVotes),
 		step.Define(`puppet `+step.Puppet+` answers the last request for its vote`, t.puppetVotesLate),
+		step.Define(`puppet `+step.Puppet+` answers the last request of node `+step.Node+
+			` again and again, until it gets the next`, t.puppetVotesUntilNext),
 	}
 }
 
@@ -88,6 +90,32 @@ func (t *topic) puppetVotesLate(name string) error {
 		return verdict.InvalidStep("no node has asked puppet %s for its vote", name)
 	}
 	return err
+}
+
+// puppetVotesUntilNext makes sure that a late vote arrives just before the next election, whenever that begins.
+func (t *topic) puppetVotesUntilNext(name, of string) error {
+	p, m, err := t.puppetAndNode(name, of)
+	if err != nil {
+		return err
+	}
+	lastEpoch := func() (epoch uint64) {
+		for _, s := range p.Log.All() {
+			if s.From == m.ID && s.Frame.Type == bus.VoteRequest {
+				epoch = s.Frame.CurrentEpoch
+			}
+		}
+		return epoch
+	}
+	late := lastEpoch()
+	if late == 0 {
+		return verdict.InvalidStep("node %s has not asked puppet %s for its vote", of, name)
+	}
+	return t.PollQuickly(10*t.NodeTimeout, func() error {
+		if err := t.SendFrame(p, m, bus.Vote, func(f *bus.Frame) { f.CurrentEpoch = late }); err != nil {
+			return err
+		}
+		return t.Check(of, lastEpoch() > late, "no further request", "a request for votes in a new epoch")
+	})
 }
 
 // hasRequestedVote checks the last vote request.
