@@ -26,7 +26,7 @@ def tell(line: dict[str, Any]) -> None:
 
 
 def connect(request: dict[str, Any]) -> Any:
-    options = {"decode_responses": True, **request.get("options", {})}
+    options: dict[str, Any] = {"decode_responses": True, **request.get("options", {})}
     if "timeoutMillis" in request:
         options["socket_timeout"] = options["socket_connect_timeout"] = request["timeoutMillis"] / 1000
     if "replicas" in request:
