@@ -151,6 +151,17 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestOnlyAStallExcusesAHarnessError(t *testing.T) {
+	for stalled, want := range map[bool]reports.Verdict{false: reports.HarnessError, true: reports.Inconclusive} {
+		result := reports.Result{Verdict: reports.HarnessError, Reason: "node A has not started"}
+		report := &reports.Report{Results: []reports.Result{result}}
+		o := judge(&script{}, &record.Played{Stalled: stalled, Report: report})
+		if o.verdict != want || !strings.Contains(o.reason, result.Reason) {
+			t.Errorf("stalled %t: %s, because %s", stalled, o.verdict, o.reason)
+		}
+	}
+}
+
 func TestDrawsOnlyWhatTheTargetCan(t *testing.T) {
 	for _, lacks := range [][]string{{canProxy}, {canKill, canAppend}, {canRestart, canStop}, {canPause, canWipe}} {
 		words := map[string]string{canProxy: "cut off|stalled|frames|breaks", canKill: "is killed|are killed",
