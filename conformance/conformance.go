@@ -52,6 +52,8 @@ type Options struct {
 	Adapter string
 	// Client is a client library that is judged on the target, as the flag --client; "" judges the target itself.
 	Client string
+	// Patience is how long that library gets to recover, as the flag --patience; 0 means 70 seconds.
+	Patience time.Duration
 	// ReportDir is the folder for the report; "" means none.
 	ReportDir string
 }
@@ -119,7 +121,7 @@ func run(t *testing.T, spec string, o Options) *reports.Report {
 	options := steps.Options{
 		Targets: []target.Target{adapters.Apply(server)}, Names: []string{name}, Features: files, IDs: o.IDs,
 		Tags: o.Tags, Levels: o.Levels, Part: o.Suite, Require: o.Require, Retry: o.Retry, Clients: clients,
-		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed),
+		Parallel: o.Parallel, NodeTimeout: o.NodeTimeout, Seed: max(1, o.Seed), Patience: o.Patience,
 		Suite: "go test", Command: []string{"go", "test"}, AbsentPremises: known.AbsentPremises,
 	}
 	if o.Parallel == 0 {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/markdown"
 	"github.com/clusterspec/clusterspec/reports/text"
 )
 
@@ -33,7 +34,7 @@ func WriteDefects(w io.Writer, t *DefectTable) error {
 	b.WriteString("# Deliberate errors and the scenarios that catch them\n\n")
 	fmt.Fprintf(&b, "%d of %s are caught by scenarios that %s passes. Suite %s, %s.\n",
 		len(t.Defects)-len(t.Uncaught()), text.Plural(len(t.Defects), "deliberate error"),
-		markdown(t.Believes()), markdown(t.Suite), t.Started.UTC().Format(time.DateOnly))
+		markdown.Text(t.Believes()), markdown.Text(t.Suite), t.Started.UTC().Format(time.DateOnly))
 	area := ""
 	first := func(d DefectRow) int {
 		return slices.IndexFunc(t.Defects, func(other DefectRow) bool { return other.Area == d.Area })
@@ -43,14 +44,14 @@ func WriteDefects(w io.Writer, t *DefectTable) error {
 		if d.Area != area {
 			area = d.Area
 			fmt.Fprintf(&b, "\n## %s\n\n| defect | what a node with it does | caught by | first failure |\n| :-- | "+
-				":-- | :-- | :-- |\n", markdown(area))
+				":-- | :-- | :-- |\n", markdown.Text(area))
 		}
 		caught := "**none**"
 		if d.Caught() {
 			caught = "`" + strings.Join(d.CaughtBy, "`, `") + "`"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", d.Name, markdown(d.Does), caught,
-			markdown(text.OneLine(d.Symptom, maxReasonRunes)))
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", d.Name, markdown.Text(d.Does), caught,
+			markdown.Text(text.OneLine(d.Symptom, maxReasonRunes)))
 	}
 	writeSilent(&b, t)
 	if _, err := io.WriteString(w, b.String()); err != nil {

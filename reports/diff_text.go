@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/internal/markdown"
 	"github.com/clusterspec/clusterspec/reports/text"
 )
 
@@ -13,7 +14,7 @@ import (
 func WriteChanges(w io.Writer, c Changes, markdownWanted bool) error {
 	escape, item, head := text.Printable, "  ", "\n%s (%d)\n"
 	if markdownWanted {
-		escape, item, head = markdown, "- ", "\n#### %s (%d)\n\n"
+		escape, item, head = markdown.Text, "- ", "\n#### %s (%d)\n\n"
 	}
 	var b strings.Builder
 	switch {

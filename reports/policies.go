@@ -5,6 +5,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/clusterspec/clusterspec/internal/markdown"
 	"github.com/clusterspec/clusterspec/reports/text"
 )
 
@@ -37,13 +38,13 @@ func summarizePolicies(b *strings.Builder, r *Report) {
 	}
 	b.WriteString("| policy |")
 	for _, t := range table.Columns {
-		fmt.Fprintf(b, " %s |", markdown(t.Name))
+		fmt.Fprintf(b, " %s |", markdown.Text(t.Name))
 	}
 	b.WriteString("\n|" + strings.Repeat(" :-- |", 1+len(table.Columns)) + "\n")
 	for _, row := range table.Rows {
-		fmt.Fprintf(b, "| %s |", markdown(row.What))
+		fmt.Fprintf(b, "| %s |", markdown.Text(row.What))
 		for _, outcome := range row.Outcomes {
-			fmt.Fprintf(b, " %s |", markdown(outcome))
+			fmt.Fprintf(b, " %s |", markdown.Text(outcome))
 		}
 		b.WriteString("\n")
 	}

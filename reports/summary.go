@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/internal/markdown"
 	"github.com/clusterspec/clusterspec/reports/text"
 )
 
@@ -14,14 +15,14 @@ const summaryUnexpected = 6
 // WriteSummary writes the report as short Markdown, a table and about 15 lines, for the summary page of a CI run.
 func WriteSummary(w io.Writer, r *Report) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### clusterspec: %s\n\n", markdown(r.Headline()))
+	fmt.Fprintf(&b, "### clusterspec: %s\n\n", markdown.Text(r.Headline()))
 	summarizeCounts(&b, r)
 	summarizeProblems(&b, r)
 	summarizePolicies(&b, r)
 	var absent []string
 	for _, t := range r.Targets {
 		if !t.Joined {
-			absent = append(absent, markdown(t.Name)+" ("+markdown(text.OneLine(text.FirstLine(t.Reason),
+			absent = append(absent, markdown.Text(t.Name)+" ("+markdown.Text(text.OneLine(text.FirstLine(t.Reason),
 				maxReasonRunes))+")")
 		}
 	}
@@ -29,13 +30,13 @@ func WriteSummary(w io.Writer, r *Report) error {
 		fmt.Fprintf(&b, "Did not join: %s.\n\n", strings.Join(absent, "; "))
 	}
 	if text := r.UnequippedWords(); text != "" {
-		fmt.Fprintf(&b, "Note: %s.\n\n", markdown(text))
+		fmt.Fprintf(&b, "Note: %s.\n\n", markdown.Text(text))
 	}
 	if text := r.StalledWords(); text != "" {
 		fmt.Fprintf(&b, "Noise: %s.\n\n", text)
 	}
 	fmt.Fprintf(&b, "Exit %d · suite %s · seed %d · %s · `report.json` and `index.html` have the details.\n", r.Exit(),
-		markdown(r.Suite), r.Seed,
+		markdown.Text(r.Suite), r.Seed,
 		text.Plural(len(r.Cases), "case"))
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("writing the summary: %w", err)
@@ -55,7 +56,7 @@ func summarizeCounts(b *strings.Builder, r *Report) {
 	}
 	b.WriteString("\n| :-- |" + strings.Repeat(" --: |", len(table.Verdicts)) + "\n")
 	for _, row := range table.Rows {
-		fmt.Fprintf(b, "| %s |", markdown(row.Target.Name))
+		fmt.Fprintf(b, "| %s |", markdown.Text(row.Target.Name))
 		for _, v := range table.Verdicts {
 			fmt.Fprintf(b, " %d |", row.Counts[v])
 		}
@@ -72,7 +73,7 @@ func summarizeProblems(b *strings.Builder, r *Report) {
 			fmt.Fprintf(b, "- and %d more commands\n", len(missing)-i)
 			break
 		}
-		fmt.Fprintf(b, "- %s is not there on %s: %s for it\n", markdown(w.Name), markdown(w.Target),
+		fmt.Fprintf(b, "- %s is not there on %s: %s for it\n", markdown.Text(w.Name), markdown.Text(w.Target),
 			text.Verb(w.Cases, "case", "waits", "wait"))
 	}
 	unexpected := r.Having(func(x *Result) bool { return x.IsUnexpected() && !x.LacksCommand() })
@@ -81,17 +82,17 @@ func summarizeProblems(b *strings.Builder, r *Report) {
 			fmt.Fprintf(b, "- and %d more\n", len(unexpected)-i)
 			break
 		}
-		fmt.Fprintf(b, "- **%s** %s on %s: %s\n", x.Verdict.Letter(), markdown(x.Case), markdown(x.Target),
-			markdown(text.OneLine(why(&x), maxReasonRunes)))
+		fmt.Fprintf(b, "- **%s** %s on %s: %s\n", x.Verdict.Letter(), markdown.Text(x.Case), markdown.Text(x.Target),
+			markdown.Text(text.OneLine(why(&x), maxReasonRunes)))
 	}
 	stale := r.StaleEntries()
 	for i, s := range stale {
 		if i == summaryUnexpected {
-			fmt.Fprintf(b, "- and %d more stale lines in %s\n", len(stale)-i, markdown(r.Declaration.File))
+			fmt.Fprintf(b, "- and %d more stale lines in %s\n", len(stale)-i, markdown.Text(r.Declaration.File))
 			break
 		}
-		fmt.Fprintf(b, "- %s line %d, %s: %s\n", markdown(r.Declaration.File), s.Line, markdown(s.Entry),
-			markdown(text.OneLine(s.Why, maxReasonRunes)))
+		fmt.Fprintf(b, "- %s line %d, %s: %s\n", markdown.Text(r.Declaration.File), s.Line, markdown.Text(s.Entry),
+			markdown.Text(text.OneLine(s.Why, maxReasonRunes)))
 	}
 	if len(missing)+len(unexpected)+len(stale) > 0 {
 		b.WriteString("\n")
@@ -104,27 +105,4 @@ func why(x *Result) string {
 		return "stale declaration: " + x.Declared.Stale
 	}
 	return x.Summary()
-}
-
-// markdown escapes Markdown and HTML markup.
-func markdown(plain string) string {
-	var b strings.Builder
-	for _, r := range text.Printable(plain) {
-		switch r {
-		case '\\', '`', '*', '_', '[', ']', '|', '#', '~', '!':
-			b.WriteByte('\\')
-			b.WriteRune(r)
-		case '<':
-			b.WriteString("&lt;")
-		case '>':
-			b.WriteString("&gt;")
-		case '&':
-			b.WriteString("&amp;")
-		case '\n':
-			b.WriteByte(' ')
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
 }

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/internal/markdown"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 )
@@ -101,7 +102,8 @@ func (b *Bundle) nodes() []steps.NodeRecord { return b.Recording.Nodes }
 func (b *Bundle) readme() string {
 	var t strings.Builder
 	c, x, target := b.Report.Cases[0], b.result(), b.target()
-	fmt.Fprintf(&t, "# %s on %s: %s\n\n%s (%s)\n\n", c.ID, target.Name, x.Verdict.Word(), c.Title, c.Level)
+	fmt.Fprintf(&t, "# %s on %s: %s\n\n%s (%s)\n\n", markdown.Text(c.ID), markdown.Text(target.Name),
+		x.Verdict.Word(), markdown.Text(c.Title), c.Level)
 	for _, line := range [][2]string{
 		{"Required", c.Rule}, {"Source", c.Source}, {"Result", x.Reason}, {"Target", target.Spec},
 		{"Server", strings.TrimSpace(target.Server + " " + target.Version)},
@@ -110,7 +112,7 @@ func (b *Bundle) readme() string {
 		{"Machine", strings.Join([]string{b.Report.Host.OS, b.Report.Host.Kernel, b.Report.Host.CPU}, ", ")},
 	} {
 		if line[1] != "" {
-			fmt.Fprintf(&t, "- **%s**: %s\n", line[0], strings.Join(strings.Fields(line[1]), " "))
+			fmt.Fprintf(&t, "- **%s**: %s\n", line[0], markdown.Text(strings.Join(strings.Fields(line[1]), " ")))
 		}
 	}
 	t.WriteString(`

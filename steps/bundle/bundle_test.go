@@ -1,6 +1,7 @@
 package bundle
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/internal/needs"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
+	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
 
 func redisServer(t *testing.T) target.Target {
@@ -121,5 +123,42 @@ func TestClientScript(t *testing.T) {
 	sent[4], sent[5] = id.Text, "to "+addr
 	if want := strings.Join(sent, "\n") + "\n"; string(out) != want {
 		t.Errorf("got\n%q\nwant\n%q", out, want)
+	}
+}
+
+func TestForeignTextStaysText(t *testing.T) {
+	const foreign = "1.0 <marquee>\x1b[31m\necho was-run #"
+	b := &Bundle{
+		Report: &reports.Report{Targets: []reports.Target{{Name: foreign, Server: foreign}},
+			Cases:   []reports.Case{{ID: "a/x/1", Title: foreign, Steps: []string{foreign}}},
+			Results: []reports.Result{{Reason: foreign}}},
+		Recording: &steps.Recording{Faults: []reports.Fault{{Text: foreign}},
+			Dialogue: []record.DriverLine{{Text: foreign}},
+			Wire:     []steps.RecordedExchange{{Exchange: wire.Exchange{Err: errors.New(foreign)}}}},
+		Unwatched: foreign,
+	}
+	for name, written := range map[string]string{"README.md": b.readme(), "wire.log": b.wireLog(),
+		"bus.log": b.busLog(), "driver.log": b.driverLog()} {
+		if !strings.Contains(written, "was-run") || strings.Contains(written, "\x1b") ||
+			strings.Contains(written, "\necho") {
+			t.Errorf("%s is %q", name, written)
+		}
+	}
+	if readme := b.readme(); strings.Contains(readme, "<marquee>") {
+		t.Errorf("README.md has HTML:\n%s", readme)
+	}
+	script := exec.Command("sh", "-c", b.clientScript())
+	script.Stdin = strings.NewReader("\n")
+	out, err := script.CombinedOutput()
+	if want := "1.0 <marquee>\\x1b[31m\necho was-run #, then press enter: "; err != nil || string(out) != want {
+		t.Errorf("client.sh prints %q, not just the fault: %v", out, err)
+	}
+}
+
+func TestGoTestKeepsThePatience(t *testing.T) {
+	b := &Bundle{Report: &reports.Report{Targets: []reports.Target{{Spec: "reference"}},
+		Cases: []reports.Case{{ID: "a/x/1"}}, Flags: map[string]string{"patience": "20s"}}}
+	if written := b.goTest(); !strings.Contains(written, "Patience: 20000000000 /* 20s */") {
+		t.Error(written)
 	}
 }

@@ -7,8 +7,14 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 )
+
+// writeLine adds one line to a log, whatever control characters a server or a driver has put into the values.
+func writeLine(t *strings.Builder, format string, values ...any) {
+	t.WriteString(strings.ReplaceAll(text.Printable(fmt.Sprintf(format, values...)), "\n", `\n`) + "\n")
+}
 
 // wireLog lists all requests and replies, one per line.
 func (b *Bundle) wireLog() string {
@@ -18,7 +24,7 @@ func (b *Bundle) wireLog() string {
 	for _, s := range b.Recording.Wire {
 		at := s.At.Sub(b.Recording.Began)
 		for ; len(faults) > 0 && faults[0].AtMillis <= at.Milliseconds(); faults = faults[1:] {
-			fmt.Fprintf(&t, "%9.3f  *** %s %s: %s\n", float64(faults[0].AtMillis)/1000, faults[0].Kind,
+			writeLine(&t, "%9.3f  *** %s %s: %s", float64(faults[0].AtMillis)/1000, faults[0].Kind,
 				strings.Join(faults[0].Nodes, ", "), faults[0].Text)
 		}
 		who := "client"
@@ -35,7 +41,7 @@ func (b *Bundle) wireLog() string {
 		if len(s.Request) > 0 {
 			request = quoted(s.Request)
 		}
-		fmt.Fprintf(&t, "%9.3f  %-6s -> %-5s %s  =>  %s\n", at.Seconds(), who, s.Node, request, reply)
+		writeLine(&t, "%9.3f  %-6s -> %-5s %s  =>  %s", at.Seconds(), who, s.Node, request, reply)
 	}
 	return t.String()
 }
@@ -49,7 +55,7 @@ func (b *Bundle) driverLog() string {
 		if line.IsRequest {
 			arrow = "->"
 		}
-		fmt.Fprintf(&t, "%9.3f  %s %s\n", line.At.Sub(b.Recording.Began).Seconds(), arrow, line.Text)
+		writeLine(&t, "%9.3f  %s %s", line.At.Sub(b.Recording.Began).Seconds(), arrow, line.Text)
 	}
 	return t.String()
 }
@@ -93,11 +99,11 @@ func (b *Bundle) busLog() string {
 	}
 	switch {
 	case b.Watched != nil:
-		fmt.Fprintf(&t, "# a second run, with a proxy on every link; its verdict: %s\n",
+		writeLine(&t, "# a second run, with a proxy on every link; its verdict: %s",
 			b.Result.Verdict.Word())
 		writeFrames(&t, b.Watched.Frames, b.Watched.Began, b.names(b.Watched))
 	case b.Unwatched != "":
-		fmt.Fprintf(&t, "# the links were not recorded: %s\n", b.Unwatched)
+		writeLine(&t, "# the links were not recorded: %s", b.Unwatched)
 	}
 	return t.String()
 }
@@ -119,7 +125,7 @@ func writeFrames(t *strings.Builder, frames []bus.Seen, began time.Time, name fu
 		if s.Dropped {
 			lost = "  LOST"
 		}
-		fmt.Fprintf(t, "%9.3f  %-5s -> %-5s %s%s%s\n", s.At.Sub(began).Seconds(), s.From, s.To, s.Frame,
+		writeLine(t, "%9.3f  %-5s -> %-5s %s%s%s", s.At.Sub(began).Seconds(), s.From, s.To, s.Frame,
 			details(s.Frame, name), lost)
 	}
 }

@@ -5,8 +5,10 @@ import (
 	"net"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
@@ -21,9 +23,12 @@ func (b *Bundle) reproduce() string {
 
 // goTest returns the same as a Go test.
 func (b *Bundle) goTest() string {
-	client := ""
+	options := fmt.Sprintf("IDs: []string{%q}, Seed: %d", b.id(), b.Report.Seed)
 	if c := b.target().Client; c != nil {
-		client = ", Client: " + strconv.Quote(c.Spec)
+		options += ", Client: " + strconv.Quote(c.Spec)
+	}
+	if patience, err := time.ParseDuration(b.Report.Flags["patience"]); err == nil {
+		options += fmt.Sprintf(", Patience: %d /* %s */", patience, patience)
 	}
 	return fmt.Sprintf(`package reproduce
 
@@ -34,25 +39,26 @@ import (
 )
 
 func TestReproduce(t *testing.T) {
-	conformance.Test(t, %s, conformance.Options{IDs: []string{%s}, Seed: %d%s})
+	conformance.Test(t, %s, conformance.Options{%s})
 }
-`, strconv.Quote(b.target().Spec), strconv.Quote(b.id()), b.Report.Seed, client)
+`, strconv.Quote(b.target().Spec), options)
 }
 
 // clientScript returns a script that sends the requests of the scenario's clients to another cluster. Successive
 // requests to a node use one connection, which MULTI and ASKING need. Ids, addresses and ports of nodes are variables.
 func (b *Bundle) clientScript() string {
 	var t strings.Builder
-	fmt.Fprintf(&t, "#!/bin/sh\n# The requests of scenario %s on %s, to replay on your own cluster:\n", b.id(),
-		b.target().Name)
+	fmt.Fprintf(&t, "#!/bin/sh\n# The requests of scenario %s on %s, to replay on your own cluster:\n",
+		text.OneLine(b.id(), 0), text.OneLine(b.target().Name, 0))
 	for _, step := range b.Report.Cases[0].Steps {
-		t.WriteString("#   " + strings.ReplaceAll(step, "\n", "\n#     ") + "\n")
+		t.WriteString("#   " + strings.ReplaceAll(text.Printable(step), "\n", "\n#     ") + "\n")
 	}
 	t.WriteString("# Set the addresses of your nodes below. The recorded replies are listed before each block.\n" +
 		"# The script pauses where you have to cause a fault, such as killing a node.\n")
 	for _, n := range b.nodes() {
 		fmt.Fprintf(&t, "%[1]s=${%[1]s:-%[2]s}; %[1]s_HOST=${%[1]s%%:*}; %[1]s_PORT=${%[1]s##*:}; "+
-			"%[1]s_ID=$(redis-cli -h \"$%[1]s_HOST\" -p \"$%[1]s_PORT\" CLUSTER MYID)\n", n.Name, n.Addr)
+			"%[1]s_ID=$(redis-cli -h \"$%[1]s_HOST\" -p \"$%[1]s_PORT\" CLUSTER MYID)\n",
+			n.Name, text.ShellQuote(n.Addr))
 	}
 	names, faults := b.variables(), b.Recording.Faults
 	var next block
@@ -85,7 +91,7 @@ type block struct {
 func (b *block) add(s steps.RecordedExchange, names *strings.Replacer) {
 	b.node = s.Node
 	b.requests.WriteString(names.Replace(quoted(s.Request)) + "\n")
-	b.replies.WriteString("# reply: " + strings.Join(strings.Fields(s.Reply.String()), " ") + "\n")
+	b.replies.WriteString("# reply: " + text.OneLine(s.Reply.String(), 0) + "\n")
 }
 
 func (b *block) writeTo(t *strings.Builder) {
@@ -97,7 +103,7 @@ func (b *block) writeTo(t *strings.Builder) {
 }
 
 func writeFault(t *strings.Builder, f reports.Fault) {
-	fmt.Fprintf(t, "\nprintf '%%s, then press enter: ' '%s'; read _\n", strings.ReplaceAll(f.Text, "'", `'\''`))
+	fmt.Fprintf(t, "\nprintf '%%s, then press enter: ' %s; read _\n", text.ShellQuote(text.Printable(f.Text)))
 }
 
 func (b *Bundle) isNode(name string) bool {
@@ -112,9 +118,9 @@ func (b *Bundle) isNode(name string) bool {
 // variables replaces ids, addresses and ports by shell variables.
 func (b *Bundle) variables() *strings.Replacer {
 	var pairs []string
-	add := func(n steps.NodeRecord, text, variable string) {
-		if text != "" {
-			pairs = append(pairs, text, "${"+n.Name+variable+"}")
+	add := func(n steps.NodeRecord, value, variable string) {
+		if value != "" {
+			pairs = append(pairs, value, "${"+n.Name+variable+"}")
 		}
 	}
 	for _, n := range b.nodes() {

@@ -16,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/ending"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 	"github.com/clusterspec/clusterspec/steps/bundle"
 )
@@ -102,7 +103,7 @@ func (f *reproFlags) run(cmd *cobra.Command) error {
 		if len(b.Report.Results) > 0 {
 			reason = b.Report.Results[0].Reason
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s was not run on %s: %s\n", f.id, f.target, reason)
+		fmt.Fprintf(cmd.OutOrStdout(), "%s was not run on %s: %s\n", f.id, f.target, text.Printable(reason))
 		return &reports.ExitError{Code: b.Report.Exit()}
 	}
 	if err := b.Write(f.out); err != nil {
@@ -113,7 +114,7 @@ func (f *reproFlags) run(cmd *cobra.Command) error {
 			return err
 		}
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "%s on %s: %s\nbundle  %s\n", f.id, b.Report.Targets[0].Name,
+	fmt.Fprintf(cmd.OutOrStdout(), "%s on %s: %s\nbundle  %s\n", f.id, text.OneLine(b.Report.Targets[0].Name, 0),
 		b.Report.Results[0].Verdict.Word(), f.out)
 	if code := b.Report.Exit(); code != reports.ExitExpected {
 		return &reports.ExitError{Code: code}
