@@ -22,7 +22,8 @@ import (
 func TestRueidis(t *testing.T) {
 	needs.Program(t, "redis-server")
 	program := filepath.Join(t.TempDir(), "rueidis")
-	if out, err := exec.Command("go", "build", "-o", program, "../../docs/examples/rueidis").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-o", program,
+		"../../docs/examples/rueidis").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	clients.Add(clients.OfDriver("rueidis", "exec:"+program))
