@@ -123,6 +123,19 @@ Feature: Atomic migration of whole slots
         | GET {hello}6                      | bulk "10\x00abc"               |
         | MGET {hello}new {hello}newer      | array [bulk "1", bulk "2"]     |
 
+    @id:atomic/changes/8 @must @needs:atomic-moves @needs:config @cmd:xreadgroup
+    Scenario: An entry that is added and read during an atomic migration keeps its id and stays pending
+      Given a cluster of 3 primaries
+      And keys "{hello}1", "{hello}2", "{hello}3" hold "0"
+      And a client sends "XGROUP CREATE {hello}stream readers 0 MKSTREAM" to node A
+      And "rdb-key-save-delay" is set to "300000" on node A
+      When an atomic move of slots 866-866 from node A to node B begins
+      And a client sends "XADD {hello}stream * f v" to node A
+      And a client sends "XREADGROUP GROUP readers first STREAMS {hello}stream >" to node A
+      Then within 10 node timeouts node A says that the atomic move has succeeded
+      And "XREADGROUP GROUP readers second STREAMS {hello}stream >" sent to node B gives null array
+      And "XGROUP DELCONSUMER {hello}stream readers first" sent to node B gives integer 1
+
     @id:atomic/changes/3 @must @needs:atomic-moves @cmd:multi
     Scenario: A transaction during an atomic migration reaches the target as a whole
       Given a cluster of 3 primaries

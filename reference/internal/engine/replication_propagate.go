@@ -88,8 +88,9 @@ func (e *Engine) tellReplicas(args ...[]byte) {
 // follows reports whether there is a replication stream.
 func (e *Engine) follows() bool { return e.Source != nil && e.Source.Active() }
 
-// Propagates reports whether changes have to be propagated.
-func (e *Engine) Propagates() bool { return e.follows() || e.file.recording }
+// Propagates reports whether changes have to be propagated: to replicas, the append-only file, or the target of an
+// atomic migration.
+func (e *Engine) Propagates() bool { return e.follows() || e.file.recording || e.moves.follows }
 
 // propagate adds a command to the changes of the running request.
 func (e *Engine) propagate(args ...[]byte) {
