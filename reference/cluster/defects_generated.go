@@ -1962,6 +1962,8 @@ func (m *Machine) twinContinueManual() {
 		m.note(ManualReady, nil, 0, "")
 		if m.awaitsVotes() {
 			m.sendVoteRequest() // the first one may be lost
+		} else {
+			m.election = election{scheduledAt: never}
 		}
 	}
 }

@@ -19,6 +19,8 @@ const (
 	rankDelay clock.Millis = 1500
 	// electionTimeoutMin is the shortest time to wait for votes.
 	electionTimeoutMin clock.Millis = 2000
+	// votesUnderWay is how long after a request its votes may still be on their way, and not lost.
+	votesUnderWay clock.Millis = 1000
 )
 
 // electionDelay is the delay before a vote request, during which FAIL reaches the voters. A random part of up to the
@@ -192,7 +194,7 @@ func (m protocol) isBest() bool {
 // awaitsVotes reports whether votes for us may still arrive. In a later epoch, the same voters would refuse for two
 // node timeouts, if they are Redis.
 func (m protocol) awaitsVotes() bool {
-	return m.election.requested && m.now.Mono-m.election.scheduledAt <= m.electionTimeout()
+	return m.election.requested && m.now.Mono-m.election.scheduledAt <= votesUnderWay
 }
 
 // requestVotes begins a new epoch and requests votes for it (clusterRequestFailoverAuth).

@@ -118,6 +118,8 @@ func (m protocol) continueManual() {
 		m.note(ManualReady, nil, 0, "")
 		if m.awaitsVotes() {
 			m.sendVoteRequest() // the first one may be lost
+		} else {
+			m.election = election{scheduledAt: never}
 		}
 	}
 }

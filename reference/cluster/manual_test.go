@@ -96,6 +96,21 @@ func TestSecondRequestKeepsTheVotes(t *testing.T) {
 	}
 }
 
+// TestRequestAfterLostVotes: those who have voted cannot do so again in the same epoch, so a new election begins.
+func TestRequestAfterLostVotes(t *testing.T) {
+	simulate(t, 3, 1, func(s *simulation) {
+		s.pass(2000)
+		s.Partition(s.pick(0, 3))
+		s.do(3, failover(cluster.FailoverForce))
+		s.pass(1200)
+		lost := s.machine(3).CurrentEpoch()
+		s.do(3, failover(cluster.FailoverForce))
+		s.pass(100)
+		s.check(s.machine(3).CurrentEpoch() == lost+1, "it asks in epoch %d after %d", s.machine(3).CurrentEpoch(), lost)
+		s.Heal()
+	})
+}
+
 // TestForcedFailoverNeedsVotes: FORCE fails in a minority.
 func TestForcedFailoverNeedsVotes(t *testing.T) {
 	simulate(t, 3, 1, func(s *simulation) {

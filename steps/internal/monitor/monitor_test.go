@@ -91,6 +91,19 @@ func TestLateVotesAreNamed(t *testing.T) {
 	}
 }
 
+func TestAManualFailoverJoinsOnlyARunningElection(t *testing.T) {
+	for millis, isBreach := range map[int]bool{500: false, 3000: true} {
+		s := newStage()
+		s.declare()
+		s.ask("A1", 7)
+		s.pass(millis)
+		s.send("A1", "B", bus.Frame{Type: bus.VoteRequest, CurrentEpoch: 7, Message: bus.MessageForce})
+		if b := s.Breach(); (b != nil) != isBreach {
+			t.Errorf("after %d ms: %+v", millis, b)
+		}
+	}
+}
+
 func TestEachRuleNoticesItsBreach(t *testing.T) {
 	right := newStage()
 	right.declare()

@@ -85,14 +85,21 @@ func (h *History) requestWithoutFail() (node, how string) {
 // isPast reports whether all frames that were sent with f have been recorded.
 func (h *History) isPast(f frame) bool { return h.latest.Sub(f.at) > max(h.nodeTimeout, time.Second) }
 
+// joining is how long a manual failover may join an election that has begun, and repeat its request by force. No
+// election ends sooner.
+const joining = 2 * time.Second
+
 func (h *History) repeatedEpoch() (node, how string) {
-	asked := map[statement]bool{}
+	asked := map[statement]time.Time{}
 	for _, r := range h.where(request, func(r frame) bool { return r.to != "" }) {
 		s := statement{from: r.from, to: r.to, epoch: r.epoch}
-		if asked[s] && !slices.Contains(h.newcomers, r.from) {
+		switch first, isRepeated := asked[s]; {
+		case !isRepeated:
+			asked[s] = r.at
+		case r.forced && r.at.Sub(first) < joining, slices.Contains(h.newcomers, r.from):
+		default:
 			return r.from, fmt.Sprintf("asked %s for its vote twice in epoch %d", r.to, r.epoch)
 		}
-		asked[s] = true
 	}
 	return "", ""
 }
