@@ -67,8 +67,12 @@ func (s *script) demandFailover(shard int, successor string) {
 
 func (s *script) primaryFails(e event) {
 	primary, replica := s.primary[e.shard], s.replica(e)
-	s.mayStall(e, replica)
-	way := s.way(e, killed, killed, stopped, paused, cutOff, unheard)
+	ways := []string{killed, killed, stopped, paused, cutOff, unheard}
+	if s.mayStall(e, replica) && s.has[frequentPings] {
+		// A primary that stops waits ten seconds for a stalled replica. By then, its data is too old for an election.
+		ways = slices.DeleteFunc(ways, func(way string) bool { return way == stopped })
+	}
+	way := s.way(e, ways...)
 	s.fail(primary, way)
 	s.afterAllFaults(func() {
 		if way == cutOff {

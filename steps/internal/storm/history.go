@@ -54,14 +54,15 @@ var (
 		{"cluster-allow-replica-migration", "no"}, {"cluster-require-full-coverage", "no"},
 		{"cluster-allow-reads-when-down", "yes"}, {"maxmemory", "268435456"}, {"lazyfree-lazy-user-del", "yes"},
 		slowClock, fastClock, channelOptions[0], {"repl-rdb-channel", "no"},
-		{"repl-ping-replica-period", "1"}, {"cluster-announce-hostname", "localhost"},
+		frequentPings, {"cluster-announce-hostname", "localhost"},
 		{"cluster-announce-human-nodename", "storm"}, {"cluster-slot-stats-enabled", "yes"},
 		{"cluster-allow-pubsubshard-when-down", "no"}, {"cluster-link-sendbuf-limit", "1048576"},
 	}
-	smallBacklog = option{"repl-backlog-size", "16384"}
-	slowClock    = option{"hz", "1"}
-	fastClock    = option{"hz", "100"}
-	noPreamble   = option{"aof-use-rdb-preamble", "no"}
+	smallBacklog  = option{"repl-backlog-size", "16384"}
+	slowClock     = option{"hz", "1"}
+	fastClock     = option{"hz", "100"}
+	frequentPings = option{"repl-ping-replica-period", "1"}
+	noPreamble    = option{"aof-use-rdb-preamble", "no"}
 	// With these, a replica gets its snapshot on a second connection: in Valkey, and in Redis.
 	channelOptions = []option{{"dual-channel-replication-enabled", "yes"}, {"repl-rdb-channel", "yes"}}
 	appendOptions  = []option{noPreamble, {"auto-aof-rewrite-min-size", "4096"}}

@@ -238,6 +238,24 @@ func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	}
 }
 
+func TestNoReplicaWithOldDataHasToTakeOver(t *testing.T) {
+	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
+	stalledAndStopped := regexp.MustCompile(`node (\w+) and node \w+ is stalled\n.*\n.* node (\w+) is stopped`)
+	drawn := map[bool]int{}
+	for number := range 3000 {
+		h := draw(1, number, can, false, kinds)
+		for _, nodes := range stalledAndStopped.FindAllStringSubmatch(write(h, can).feature(""), -1) {
+			if nodes[1] == nodes[2] {
+				drawn[slices.Contains(h.options, frequentPings)]++
+			}
+		}
+	}
+	if drawn[true] > 0 || drawn[false] == 0 {
+		t.Errorf("a primary with a stalled replica stops %d times with frequent pings, and %d times without",
+			drawn[true], drawn[false])
+	}
+}
+
 func TestAdapterTakesThePlaceOfRedisCommands(t *testing.T) {
 	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
 	can[lacksMeet], can[adapts(target.Move)], can[canMoveAtOnce] = true, true, false
