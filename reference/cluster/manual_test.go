@@ -106,7 +106,7 @@ func TestRequestAfterLostVotes(t *testing.T) {
 		lost := s.machine(3).CurrentEpoch()
 		s.do(3, failover(cluster.FailoverForce))
 		s.pass(100)
-		s.check(s.machine(3).CurrentEpoch() == lost+1, "it asks in epoch %d after %d", s.machine(3).CurrentEpoch(), lost)
+		s.check(s.machine(3).CurrentEpoch() == lost+1, "epoch %d follows %d", s.machine(3).CurrentEpoch(), lost)
 		s.Heal()
 	})
 }
