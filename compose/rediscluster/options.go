@@ -39,7 +39,8 @@ func (Option) Customize(*testcontainers.GenericContainerRequest) error { return 
 // WithPrimaries sets the number of primaries.
 func WithPrimaries(n int) Option {
 	return func(s *settings) error {
-		if s.primaries = n; n < 1 {
+		s.primaries = n
+		if n < 1 {
 			return errors.New("a cluster needs at least one primary")
 		}
 		return nil
@@ -49,7 +50,8 @@ func WithPrimaries(n int) Option {
 // WithReplicas sets the number of replicas of each primary.
 func WithReplicas(n int) Option {
 	return func(s *settings) error {
-		if s.replicas = n; n < 0 {
+		s.replicas = n
+		if n < 0 {
 			return errors.New("the number of replicas cannot be negative")
 		}
 		return nil

@@ -65,7 +65,8 @@ func Run(ctx context.Context, img string, opts ...testcontainers.ContainerCustom
 	if started == nil {
 		return nil, fmt.Errorf("run rediscluster: %w", err)
 	}
-	if c.Container = started; err != nil {
+	c.Container = started
+	if err != nil {
 		return c, fmt.Errorf("run rediscluster: %w", err)
 	}
 	return c, nil

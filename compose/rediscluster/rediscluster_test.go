@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"regexp"
@@ -36,7 +37,8 @@ var (
 
 func TestMain(m *testing.M) {
 	os.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true") // its image would have to be pulled
-	if m.Run(); isBuilt {
+	m.Run()
+	if isBuilt {
 		exec.Command("docker", "rmi", image).Run()
 	}
 }
@@ -84,8 +86,17 @@ func startRedis(t *testing.T) *faultclient.Client {
 
 func pytest(t *testing.T, env ...string) {
 	needs.Package("python3-pytest").Tried(t, exec.Command("/usr/bin/python3", "-c", "import pytest, redis").Run())
-	cmd := exec.CommandContext(t.Context(), "/usr/bin/python3", "-B", "-m", "pytest", "-p", "no:cacheprovider",
-		"../../docs/examples/pytest")
+	const file = "../../docs/examples/pytest/test_faults.py"
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tests := regexp.MustCompile(`(?m)^def (test_\w+)`).FindAllStringSubmatch(string(source), -1)
+	args := []string{"-B", "-m", "pytest", "-v", "-p", "no:cacheprovider"}
+	for _, i := range rand.Perm(len(tests)) {
+		args = append(args, file+"::"+tests[i][1])
+	}
+	cmd := exec.CommandContext(t.Context(), "/usr/bin/python3", args...)
 	cmd.Env = append(os.Environ(), env...)
 	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "6 passed") {
 		t.Errorf("%v\n%s", err, out)

@@ -1,11 +1,12 @@
 // A driver of ioredis: clusterspec run --client 'exec:node ioredis.js'. See docs/drivers.md.
 'use strict';
+const { once } = require('events');
 const { Cluster } = require('ioredis');
 const { version } = require('ioredis/package.json');
 
 const tell = (line) => console.log(JSON.stringify(line));
 const send = (to, [name, ...words]) => to[name.toLowerCase()](...words);
-const describe = (error) => [error, ...(error.previousErrors ?? [])].join(', after ');
+const describe = (error) => [error, error.lastNodeError, error.previousErrors].flat().filter(Boolean).join(', after ');
 let cluster;
 
 async function run(request) {
@@ -28,7 +29,7 @@ async function run(request) {
       });
       cluster.on('error', (error) => console.error(String(error)));
       cluster.on('smessage', (from, message) => tell({ channel: from, message }));
-      await cluster.ping();
+      await once(cluster, 'ready'); // or its first error
       return [];
     case 'subscribe':
       await cluster.ssubscribe(channel);

@@ -89,7 +89,8 @@ func (l *Library) parse() error {
 	case len(words) == 0:
 		return errors.New("it names no driver")
 	case parts != nil:
-		if l.command = words; parts[1] == "" {
+		l.command = words
+		if parts[1] == "" {
 			return nil
 		}
 		return l.parseOptions(parts[1])
@@ -130,7 +131,8 @@ func (l *Library) parseOptions(options string) error {
 			}
 			into = into[path[0]].(map[string]any)
 		}
-		if into[path[0]] = text; json.Valid([]byte(text)) {
+		into[path[0]] = text
+		if json.Valid([]byte(text)) {
 			into[path[0]] = json.RawMessage(text)
 		}
 	}

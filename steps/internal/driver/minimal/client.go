@@ -50,7 +50,8 @@ type unit struct {
 }
 
 func (c *client) Do(r protocol.Request, tell func(protocol.Line)) ([]any, error) {
-	if c.mutex.Lock(); r.Thread && c.defect == sharesConnections {
+	c.mutex.Lock()
+	if r.Thread && c.defect == sharesConnections {
 		c.mutex.Unlock()
 	} else {
 		defer c.mutex.Unlock()

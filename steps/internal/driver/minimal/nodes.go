@@ -187,7 +187,8 @@ func (n *nodes) connect(ctx context.Context, addr string) (*wire.Conn, error) {
 	}
 	replies, err := conn.Pipeline(ctx, greetings...)
 	if i := slices.IndexFunc(replies, wire.Value.IsError); i >= 0 {
-		if err = errors.New(replies[i].Text); n.defect == hidesLoginError {
+		err = errors.New(replies[i].Text)
+		if n.defect == hidesLoginError {
 			err = errors.New("no node is available")
 		}
 	}

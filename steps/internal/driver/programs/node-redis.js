@@ -11,6 +11,7 @@ let cluster;
 async function open({ seeds, timeoutMillis, replicas, user, password, ca, cert, key, options = {} }) {
   const socket = { ...(ca && { tls: true, ca: read(ca), cert: read(cert), key: read(key) }), ...options.defaults?.socket };
   if (major < 5 && socket.reconnectStrategy === false) socket.reconnectStrategy = () => new Error('the node is down');
+  let cause;
   cluster = createCluster({
     rootNodes: seeds.map((seed) => ({ username: user, password, socket: { ...socket, ...seed } })),
     useReplicas: replicas,
@@ -18,9 +19,14 @@ async function open({ seeds, timeoutMillis, replicas, user, password, ca, cert, 
     ...options,
     defaults: { username: user, password, ...options.defaults, socket },
   });
-  cluster.on('error', (error) => console.error(String(error))); // without a listener, an error ends the program
+  cluster.on('error', (error) => { // without a listener, an error ends the program
+    console.error(String(error));
+    cause = error;
+  });
   cluster.on('sharded-channel-moved-error', (error, channel) => tell({ channel, ended: String(error) }));
-  await cluster.connect();
+  await cluster.connect().catch((error) => {
+    throw cause ? `${error}, after the event ${cause}` : error;
+  });
 }
 
 function send(to, [name, ...words]) {

@@ -39,7 +39,18 @@ def send_all(to, commands)
   end
 end
 
-# The client has one subscription at a time, and ssubscribe returns when that has ended.
+def subscribers
+  @subscribers ||= []
+end
+
+# A client has one subscription at a time, so each gets a copy. ssubscribe returns when it has ended.
+def subscribe(client, channel)
+  subscriber = client.dup
+  subscribers << subscriber
+  Thread.new { listen(subscriber, channel) }
+  []
+end
+
 def listen(client, channel)
   client.ssubscribe(channel) { |on| on.smessage { |from, message| tell(channel: from, message: message) } }
   tell(channel: channel, ended: 'ssubscribe has returned')
@@ -62,8 +73,8 @@ def run(client, request)
   when 'pipeline' then client.pipelined { |to| send_all(to, request[:commands]) }
   when 'transaction' then transaction(client, request)
   when 'listen' then listen_plainly(client, request[:channel])
-  when 'close' then client.close.then { [] }
-  else Thread.new { listen(client, request[:channel]) } && []
+  when 'close' then [*subscribers, client].each(&:close).then { [] }
+  else subscribe(client, request[:channel])
   end
 end
 
