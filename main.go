@@ -20,6 +20,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/compose/usage"
 	"github.com/clusterspec/clusterspec/docs/protocol"
+	"github.com/clusterspec/clusterspec/internal/durationflag"
 	"github.com/clusterspec/clusterspec/internal/faultapi"
 	referencecli "github.com/clusterspec/clusterspec/reference/cli"
 	"github.com/clusterspec/clusterspec/reference/control"
@@ -57,15 +58,18 @@ func newRoot(args []string) *cobra.Command {
 		SilenceUsage:  true,
 	}
 	checked := control.Check(findings)
-	root.AddCommand(
-		stepscli.Run(version()), stepscli.List(), stepscli.Ladder(version()), stepscli.Check(sim.MeasureLoss),
-		stepscli.Explain(), stepscli.Diff(), stepscli.Merge(), stepscli.Repro(version()),
-		stepscli.Init(version()), stepscli.Badge(), stepscli.Storm(version(), simulate),
-		stepscli.Defects(version(), knownDefects()), bench.Command(version(), benchReference()),
-		referencecli.Node(), faultapi.Cluster(checked.Beside, parseTarget),
-		checked.Command(version(), access.Lend), checked.Ctl(access.Lend),
-		protocol.Command(), versionCommand(),
-	)
+	root.Long = root.Short + ".\n\n" + whereToStart
+	addGroup(root, "Test a server or a client library", stepscli.Ladder(version()), stepscli.Run(version()),
+		stepscli.Init(version()), stepscli.Storm(version(), simulate), bench.Command(version(), benchReference()))
+	addGroup(root, "Read the results", stepscli.Explain(), stepscli.Repro(version()), stepscli.Diff(), stepscli.Merge(),
+		stepscli.Badge())
+	addGroup(root, "Test an application", faultapi.Cluster(checked.Beside, parseTarget), referencecli.Node())
+	addGroup(root, "Operate a cluster", stepscli.Check(sim.MeasureLoss), checked.Command(version(), access.Lend),
+		checked.Ctl(access.Lend))
+	addGroup(root, "Study the protocol and the suite", protocol.Command(), stepscli.List(),
+		stepscli.Defects(version(), knownDefects()))
+	root.AddCommand(versionCommand())
+	durationflag.Widen(root)
 	usage.Strict(root, args)
 	usage.WrapHelp(root)
 	root.SetArgs(args)
@@ -108,11 +112,14 @@ func exitCode(err error, parsed bool) int {
 	var exit *reports.ExitError
 	var usage *steps.UsageError
 	var refused *faultclient.Error
+	var absent *target.Unavailable
 	switch {
 	case !parsed, errors.As(err, &usage), errors.As(err, &refused) && refused.Status == http.StatusBadRequest:
 		return reports.ExitUsage
 	case errors.As(err, &exit):
 		return exit.Code
+	case errors.As(err, &absent):
+		return reports.ExitNothing
 	}
 	return reports.ExitHarness
 }

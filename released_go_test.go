@@ -35,11 +35,29 @@ func TestReleasedGoAPI(t *testing.T) {
 			t.Errorf("%s is new: put it below internal/, or name it in docs/go-api.md if users are to import it", path)
 		}
 	}
+	known := map[string]bool{}
+	for _, entry := range list {
+		name, _, _ := strings.Cut(entry, " ")
+		known[name] = true
+	}
+	page := readFile(t, "docs/go-api.md")
+	for _, entry := range api.entries {
+		name, _, _ := strings.Cut(entry, " ")
+		if path, _, _ := strings.Cut(name, "."); !known[name] && !isToBeImported(page, path) {
+			known[name] = true
+			t.Errorf("%s is new, in a package that gets no new API: keep it unexported, or put it below internal/", name)
+		}
+	}
 	for _, entry := range list {
 		if !now[api.resolve(entry)] {
 			t.Errorf("was released, and is gone or has changed: %s", entry)
 		}
 	}
+}
+
+// isToBeImported reports whether the table of docs/go-api.md has a package.
+func isToBeImported(page, path string) bool {
+	return regexp.MustCompile("(?m)^\\| [^|]*`" + regexp.QuoteMeta(path) + "`").MatchString(page)
 }
 
 // goAPI describes the public packages, one fact per entry: a name, a space, and what it is.

@@ -28,8 +28,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// say is a server that answers every request by the same words, "" being none. It returns its address.
-func say(t *testing.T, words string) string {
+// fixedReplyServer starts a server that gives every request the same reply, or none for "", and returns its address.
+func fixedReplyServer(t *testing.T, words string) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -70,16 +70,15 @@ func closedPort(t *testing.T) string {
 	return listener.Addr().String()
 }
 
-// Whatever command is given a server that it can say nothing of: none ends with 0 or tells of a good end. steps/cli has
-// the same for the commands that start a server, with more ways to fail.
-func TestNoCommandIsGoodWithoutAServer(t *testing.T) {
+// No command exits with 0 or reports success without a working server. steps/cli tests the commands that start one.
+func TestNoCommandSucceedsWithoutAServer(t *testing.T) {
 	needs.Time(t)
 	ways := map[string]string{
 		"nobody listens there": closedPort(t),
-		"it is no RESP":        say(t, "HTTP/1.1 400 Bad Request\r\n\r\n"),
-		"it says yes to all":   say(t, "+OK\r\n"),
-		"it knows no command":  say(t, "-ERR unknown command\r\n"),
-		"it never answers":     say(t, ""),
+		"it is no RESP":        fixedReplyServer(t, "HTTP/1.1 400 Bad Request\r\n\r\n"),
+		"it says yes to all":   fixedReplyServer(t, "+OK\r\n"),
+		"it knows no command":  fixedReplyServer(t, "-ERR unknown command\r\n"),
+		"it never answers":     fixedReplyServer(t, ""),
 	}
 	plan := func(addr string) string {
 		file := filepath.Join(t.TempDir(), "plan.yaml")
@@ -157,7 +156,7 @@ func TestControllerWithoutACluster(t *testing.T) {
 			t.Parallel()
 			addr := closedPort(t)
 			if words != "closed" {
-				addr = say(t, words)
+				addr = fixedReplyServer(t, words)
 			}
 			api := closedPort(t)
 			cmd := exec.Command(os.Args[0], "control", "--cluster", addr, "--listen", api, "--dir", t.TempDir())

@@ -231,6 +231,8 @@ var cleanFiles = []string{
 	"cluster/*.go", "migration/*.go", "replication/*.go", "bus/*.go", "nodesconf/*.go", "slot/*.go",
 	"internal/engine/redirect*.go", "internal/engine/dispatch.go", "internal/engine/key_access.go",
 	"internal/engine/cluster*.go", "internal/engine/connection_cluster.go", "internal/engine/migrate.go",
+	"internal/engine/replication*.go", "node/sync.go", "node/upstream.go", "node/role.go", "node/cron.go",
+	"node/stream.go",
 }
 
 // TestRulesHaveNoDefects: their deliberate errors are edits in defects.edits. A rule may pass a defect.Set on, but

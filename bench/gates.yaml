@@ -24,25 +24,25 @@ gates:
     of: reference
     to: redis-server
     ratio: at most 0.8
-  - name: the primary of a full sync needs no more memory than Redis's
+  - name: the primary of a full sync needs at most 1.25 times Redis's memory
     figure: peak/primary
     of: reference
     to: redis-server
     ratio: at most 1.25
     aim: at most 0.8
-  - name: the replica of a full sync needs no more memory than Redis's
+  - name: the replica of a full sync needs at most 1.25 times Redis's memory
     figure: peak/replica
     of: reference
     to: redis-server
     ratio: at most 1.25
     aim: at most 0.8
-  - name: loading the RDB file needs no more memory than in Redis
+  - name: loading the RDB file needs at most 1.25 times Redis's memory
     figure: peak/rdb
     of: reference
     to: redis-server
     ratio: at most 1.25
     aim: at most 0.8
-  - name: loading the append-only file needs no more memory than in Redis
+  - name: loading the append-only file needs at most 1.25 times Redis's memory
     figure: peak/aof
     of: reference
     to: redis-server
@@ -62,7 +62,7 @@ gates:
     of: reference
     to: redis-server
     ratio: at least 1.15
-  - name: a read costs no more of the processor than Redis's
+  - name: a read costs at most 1.3 times Redis's processor time
     series: get-p1
     metric: cpu
     of: reference

@@ -64,7 +64,8 @@ func sameState(a, b *administration) bool {
 	const patience, moment = 15 * time.Second, 150 * time.Millisecond
 	equal := 0
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(moment) {
-		if equal++; a.state() != b.state() {
+		equal++
+		if a.state() != b.state() {
 			equal = 0
 		}
 		if equal == 3 {

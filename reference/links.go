@@ -159,7 +159,8 @@ func (l nodeLinks) Ended(local netip.AddrPort) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	open := slices.DeleteFunc(l.dialled[local], func(d dial) bool { return d.from == l.self })
-	if l.dialled[local] = open; len(open) == 0 {
+	l.dialled[local] = open
+	if len(open) == 0 {
 		delete(l.dialled, local)
 	}
 }

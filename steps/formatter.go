@@ -8,6 +8,7 @@ import (
 	"github.com/cucumber/godog/formatters"
 	messages "github.com/cucumber/messages/go/v21"
 
+	"github.com/clusterspec/clusterspec/internal/pasted"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
@@ -53,7 +54,8 @@ func (f *formatter) Skipped(p *messages.Pickle, s *messages.PickleStep, _ *forma
 
 // Undefined records a step that no expression matches.
 func (f *formatter) Undefined(p *messages.Pickle, s *messages.PickleStep, _ *formatters.StepDefinition) {
-	f.ledger.settleStep(p, s, reports.HarnessError, verdict.InvalidStep("nothing matches %q", s.Text))
+	f.ledger.settleStep(p, s, reports.HarnessError,
+		verdict.InvalidStep("nothing matches %q%s", s.Text, pasted.Hint(s.Text)))
 }
 
 // Pending records a step that is declared but not implemented.

@@ -145,7 +145,8 @@ func (l *ledger) leftBehind(s *catalogue.Scenario, err error) {
 		if e == nil || s == nil && !e.done || s != nil && s != candidate {
 			continue
 		}
-		if e.left = err; e.done {
+		e.left = err
+		if e.done {
 			e.result.Verdict, e.result.Reason = e.verdict()
 			e.result.Failure = nil
 		}

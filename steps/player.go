@@ -77,7 +77,8 @@ func (p *Player) Play(ctx context.Context, feature string, recorded bool) (*Play
 	l.isInterrupted = func() bool { return errors.Is(ctx.Err(), context.Canceled) }
 	runOnTarget(ctx, c, plan.chosen, l, &o)
 	report.Cases, report.Targets, report.Results = plan.chosen.Cases(), []reports.Target{c.report}, l.results()
-	if report.Finished = time.Now(); len(report.Results) != 1 {
+	report.Finished = time.Now()
+	if len(report.Results) != 1 {
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("the feature has %d results, not one", len(report.Results)))
 	}
 	p.stalls.measure() // the scenario may have ended during a measurement

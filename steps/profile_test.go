@@ -116,19 +116,22 @@ func TestCatalogueProfileOfMix(t *testing.T) {
 	for _, id := range []string{"failure/manual/5", "redirection/moved/7", "setup/nodesconf/2"} {
 		r := reports.Result{Case: id, Verdict: reports.Fail}
 		absent, instead := p.For(id)
-		if p.Excuse(&r); absent != "" || len(instead) > 0 || r.Verdict != reports.Deviation {
+		p.Excuse(&r)
+		if absent != "" || len(instead) > 0 || r.Verdict != reports.Deviation {
 			t.Errorf("%s: %s, absent %q, %v", id, r.Verdict, absent, instead)
 		}
 	}
 	r := reports.Result{Case: "redirection/moved/1", Verdict: reports.Fail}
-	if p.Excuse(&r); r.Verdict != reports.Fail {
+	p.Excuse(&r)
+	if r.Verdict != reports.Fail {
 		t.Errorf("%s is excused", r.Case)
 	}
 
 	// Both kinds have the profile of 7.0 here, and one of them its faults.
 	p = known.Nearest(target.Description{Server: "redis+clusterspec", Version: "7.0.15+1.2.0", Level: "7.0.15"})
 	r = reports.Result{Case: "failure/blank/2", Verdict: reports.Fail}
-	if p.Excuse(&r); r.Verdict != reports.Deviation {
+	p.Excuse(&r)
+	if r.Verdict != reports.Deviation {
 		t.Errorf("%s: %s, want %s", r.Case, r.Verdict, reports.Deviation)
 	}
 }
@@ -237,7 +240,8 @@ func TestProfileExcusesFaults(t *testing.T) {
 		{"a/b/1", reports.HarnessError, reports.HarnessError}, {"a/b/2", reports.Fail, reports.Fail},
 	} {
 		x := reports.Result{Case: c.id, Verdict: c.had}
-		if p.Excuse(&x); x.Verdict != c.wants || (x.Declared != nil) != (c.had != c.wants) {
+		p.Excuse(&x)
+		if x.Verdict != c.wants || (x.Declared != nil) != (c.had != c.wants) {
 			t.Errorf("%s, %s: %s, %+v", c.id, c.had, x.Verdict, x.Declared)
 		}
 	}

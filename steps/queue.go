@@ -75,7 +75,8 @@ func (q *queue) adapt(ctx context.Context, nodeTimeout time.Duration, lateness f
 func (q *queue) change(busy bool) {
 	q.mutex.Lock()
 	defer q.mutex.Unlock()
-	if q.busy = busy; !busy && q.running == q.allowed {
+	q.busy = busy
+	if !busy && q.running == q.allowed {
 		q.allowed = min(q.allowed+1, q.concurrency.most)
 	}
 	q.fill()

@@ -52,7 +52,8 @@ func TestQueue(t *testing.T) {
 	defer cancel()
 	go q.adapt(ctx, time.Hour, lateness) // with this node timeout, no timer is too late
 	q.wait(ctx, b)
-	if time.Sleep(3 * latenessInterval); hasTurn(q, c) {
+	time.Sleep(3 * latenessInterval)
+	if hasTurn(q, c) {
 		t.Error("three run where two may")
 	}
 	q.done()
@@ -70,7 +71,8 @@ func TestQueueOnBusyMachine(t *testing.T) {
 	if hasTurn(q, b) {
 		t.Error("it has begun")
 	}
-	if q.done(); !hasTurn(q, b) {
+	q.done()
+	if !hasTurn(q, b) {
 		t.Error("nobody runs, and it has not begun")
 	}
 }

@@ -86,7 +86,8 @@ func TestExistingCluster(t *testing.T) {
 			t.Errorf("without permission: %s is %s", x.Case, x.Verdict)
 		}
 	}
-	if slices.Sort(looked); strings.Join(looked, " ") != "redirection/moved/6 setup/info/1 setup/nodes/1" {
+	slices.Sort(looked)
+	if strings.Join(looked, " ") != "redirection/moved/6 setup/info/1 setup/nodes/1" {
 		t.Errorf("without permission these pass: %v", looked)
 	}
 	if got, err := a.AskText(t.Context(), "GET", "hello"); got != "precious" {

@@ -94,7 +94,8 @@ func runRepeatedly(
 		}
 	}
 	for range o.rounds() {
-		if run(chosen); ctx.Err() != nil {
+		run(chosen)
+		if ctx.Err() != nil {
 			break
 		}
 	}
@@ -115,7 +116,8 @@ func runRepeatedly(
 		}
 		before := countMixed(runs)
 		p.expect(len(unsure))
-		if run(unsure); countMixed(runs) > before {
+		run(unsure)
+		if countMixed(runs) > before {
 			quiet, enough = -1, unsteadyFactor*o.Recheck // this run does not count
 		}
 	}

@@ -103,7 +103,8 @@ func TestManagedServices(t *testing.T) {
 					refused++
 				}
 			}
-			if t.Logf("%d passed, %d were refused", passed, refused); passed < 150 {
+			t.Logf("%d passed, %d were refused", passed, refused)
+			if passed < 150 {
 				t.Errorf("%d scenarios were judged; 150 have to be", passed)
 			}
 			healthy, err := check.Check(access.With(ctx, c.way), []string{nodes[0].Addr()}, 5*time.Second,

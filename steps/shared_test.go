@@ -61,7 +61,8 @@ func TestSharedCluster(t *testing.T) {
 	await := func(what string, holds func(target.Node) bool) {
 		t.Helper()
 		for slices.ContainsFunc(nodes, func(n target.Node) bool { return !holds(n) }) {
-			if time.Sleep(50 * time.Millisecond); ctx.Err() != nil {
+			time.Sleep(50 * time.Millisecond)
+			if ctx.Err() != nil {
 				t.Fatal(what)
 			}
 		}
@@ -150,7 +151,8 @@ func TestSharedCluster(t *testing.T) {
 	looking, writing := judged(false), judged(true)
 	close(stop)
 	<-stopped
-	if t.Logf("%d scenarios by looking, %d with keys of their own", looking, writing); looking < 60 || writing < 150 {
+	t.Logf("%d scenarios by looking, %d with keys of their own", looking, writing)
+	if looking < 60 || writing < 150 {
 		t.Errorf("%d and %d scenarios were judged; 60 and 150 have to be", looking, writing)
 	}
 	if after := digest(); after != before {

@@ -61,7 +61,8 @@ func (n *smallNode) nodeLines() string {
 		address := fmt.Sprintf(cmp.Or(n.c.address, "%s:%d@%[2]d"), "127.0.0.1", o.port())
 		text += fmt.Sprintf("%s %s %s 0 0 %d connected", o.id(), address, role, o.epoch)
 		for _, r := range o.ranges() {
-			if text += " " + r.String(); n.c.longRanges && r.From == r.To {
+			text += " " + r.String()
+			if n.c.longRanges && r.From == r.To {
 				text += "-" + r.String()
 			}
 		}

@@ -138,7 +138,8 @@ func (s *suite) initialize(sc *godog.ScenarioContext) {
 		if chosen == nil {
 			return ctx, godog.ErrSkip
 		}
-		if s.queue.wait(ctx, chosen); ctx.Err() != nil {
+		s.queue.wait(ctx, chosen)
+		if ctx.Err() != nil {
 			return ctx, godog.ErrSkip
 		}
 		w = s.newWorld(ctx, chosen)

@@ -50,7 +50,8 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 			return nil
 		}
 		if time.Since(began) > meetLimit {
-			if c.missingCommands[meetCommand] = reply.Brief(); !reply.IsError() {
+			c.missingCommands[meetCommand] = reply.Brief()
+			if !reply.IsError() {
 				c.missingCommands[meetCommand] += meetsNobody
 			}
 			return nil

@@ -121,7 +121,8 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 		return context.Cause(ctx)
 	}
 	c.report.Lacks = c.missingInTarget()
-	if c.nodeTimeout = o.nodeTimeout(c.report.Kind); !c.exists || !o.Destructive {
+	c.nodeTimeout = o.nodeTimeout(c.report.Kind)
+	if !c.exists || !o.Destructive {
 		c.nodeTimeout = cluster.NodeTimeoutOf(ctx, node, c.nodeTimeout)
 	}
 	if err := probed.revive(ctx); err != nil {

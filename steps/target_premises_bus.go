@@ -112,7 +112,8 @@ func hearGreeting(ctx context.Context, listener net.Listener, from target.Node) 
 		if err == nil && !g.isOfRedis() {
 			g.isTraceable = new(faults.Dialers).Of(conn, map[string]string{from.Name(): from.Addr()}) != ""
 		}
-		if conn.Close(); err == nil {
+		conn.Close()
+		if err == nil {
 			return g
 		}
 	}

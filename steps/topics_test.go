@@ -84,6 +84,7 @@ func TestEarlierSentences(t *testing.T) {
 		`a client that sends "REPLCONF rdb-only 1; PSYNC ? -1" to node A receives only a snapshot between two marks that ` +
 			`lacks "hello"`,
 		`the network is whole again`,
+		`audited clients write to 8 keys in each of the slots 0, 5461 with expiries and scripts`,
 		`node A turns away a client with a certificate of strangers`,
 		`node A serves a client in plain text`,
 		`every write command on node A that changes a key causes an event`,

@@ -86,7 +86,8 @@ func TestValidate(t *testing.T) {
 		t.Error(err)
 	}
 	o := DefaultOptions()
-	if o.RatePerSecond = 0; o.Validate() == nil {
+	o.RatePerSecond = 0
+	if o.Validate() == nil {
 		t.Error("no load is a load")
 	}
 }

@@ -40,7 +40,8 @@ func TestRoundsKeepToTheTime(t *testing.T) {
 		o.startsRound(3, 0) {
 		t.Error("with a limit, the wrong rounds start")
 	}
-	if o.ZoneFor = 0; !o.startsRound(2, time.Hour) {
+	o.ZoneFor = 0
+	if !o.startsRound(2, time.Hour) {
 		t.Error("without a limit, a round is left out")
 	}
 }
@@ -53,7 +54,8 @@ func TestValidateZone(t *testing.T) {
 		"nothing to measure": func(o *Options) { o.ZoneOnly, o.ZoneTrials = true, 0 },
 	} {
 		o := DefaultOptions()
-		if spoil(&o); o.Validate() == nil {
+		spoil(&o)
+		if o.Validate() == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}

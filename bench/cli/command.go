@@ -21,6 +21,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/ending"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
+	"github.com/clusterspec/clusterspec/internal/writable"
 )
 
 // Reference has functions of the reference to be measured in this process, since this package does not import it. The
@@ -61,6 +62,9 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 			if err := checkUsage(cmd, args, o); err != nil {
 				return err
 			}
+			if err := writable.Folder(out); err != nil && !noReport {
+				return fmt.Errorf("%w: choose another with --out, or use --no-report", err)
+			}
 			return chosen.apply(&o, gatesYAML, cmd.Flags().Changed("figures"))
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -68,7 +72,7 @@ func Command(version string, own Reference, gatesYAML []byte) *cobra.Command {
 			if !cmd.Flags().Changed("target") && len(o.Gates) == 0 && !chosen.goals {
 				o.Targets = availableTargets(cmd.Context(), o.Targets, cmd.ErrOrStderr())
 			}
-			return runCommand(cmd, o, out, noReport)
+			return amongSeveral(runCommand(cmd, o, out, noReport), o.Targets)
 		},
 	}
 	flags := cmd.Flags()
@@ -163,7 +167,7 @@ func availableTargets(ctx context.Context, defaults []string, out io.Writer) (fo
 }
 
 func runCommand(cmd *cobra.Command, o measure.Options, out string, noReport bool) error {
-	ctx, stop := ending.Context(cmd.Context())
+	ctx, stop := ending.Context(noticing(cmd))
 	defer stop()
 	text, environment := cmd.OutOrStdout(), o.Environment()
 	for _, note := range environment.Notes() {
@@ -181,6 +185,19 @@ func runCommand(cmd *cobra.Command, o measure.Options, out string, noReport bool
 		return err
 	}
 	return errors.Join(err, measure.WriteAndSay(text, out, result, files))
+}
+
+// noticing returns the command's context, in which a target that is slow to start says what it waits for.
+func noticing(cmd *cobra.Command) context.Context {
+	return target.WithNotice(cmd.Context(), func(text string) { fmt.Fprintln(cmd.ErrOrStderr(), "waiting ", text) })
+}
+
+// amongSeveral makes a target that this machine lacks an error of the harness, unless it was the only one.
+func amongSeveral(err error, targets []string) error {
+	if absent := (*target.Unavailable)(nil); errors.As(err, &absent) && len(targets) > 1 {
+		return errors.New(err.Error())
+	}
+	return err
 }
 
 // reading reads the files named on the command line. A file that cannot be read counts as a wrong command line.

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/serving"
 	"github.com/clusterspec/clusterspec/compose/ending"
+	"github.com/clusterspec/clusterspec/internal/writable"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/userfile"
 )
@@ -53,6 +54,11 @@ func gateCommand(version string, own Reference, builtIn []byte) *cobra.Command {
 			if f.Gates, err = readGates(f.file, builtIn, gate.Parse); err != nil {
 				return err
 			}
+			if f.out != "" {
+				if err := writable.Folder(f.out); err != nil {
+					return err
+				}
+			}
 			if f.result == "" {
 				return f.check()
 			}
@@ -64,7 +70,7 @@ func gateCommand(version string, own Reference, builtIn []byte) *cobra.Command {
 				past.Gates = gate.Judge(f.Gates, past)
 				return f.conclude(cmd.OutOrStdout(), past)
 			}
-			return f.run(cmd, version)
+			return amongSeveral(f.run(cmd, version), f.Targets)
 		},
 	}
 	flags := cmd.Flags()
@@ -149,7 +155,7 @@ func checkGates(gates []gate.Gate, specs []string) error {
 
 // run measures and judges.
 func (f *gateFlags) run(cmd *cobra.Command, version string) error {
-	ctx, stop := ending.Context(cmd.Context())
+	ctx, stop := ending.Context(noticing(cmd))
 	defer stop()
 	r := &result.Result{
 		Schema: result.Schema, Suite: version, Command: commandLine(), Seed: f.Seed,

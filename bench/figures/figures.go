@@ -263,7 +263,8 @@ func (g group) play(
 	for ; rounds < g.trials; rounds++ {
 		found := make([][]float64, len(subjects))
 		for _, i := range order.Perm(len(subjects)) {
-			if found[i], err = subjects[i].trial(ctx); ctx.Err() != nil {
+			found[i], err = subjects[i].trial(ctx)
+			if ctx.Err() != nil {
 				return rounds, nil
 			}
 			if cannot := (*unsupportedError)(nil); errors.As(err, &cannot) {

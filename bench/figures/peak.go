@@ -137,7 +137,8 @@ func loadingCost(ctx context.Context, s *rig.Server, node int, least int64, begi
 	err := rig.Poll(ctx, func(ctx context.Context) error {
 		reply, err := target.Ask(ctx, s.Addrs[node], "DBSIZE")
 		n, isCount := reply.Int()
-		if keys = n; err == nil && (!isCount || n < least) {
+		keys = n
+		if err == nil && (!isCount || n < least) {
 			err = fmt.Errorf("DBSIZE is %s", reply.Brief())
 		}
 		return err

@@ -27,7 +27,8 @@ func TestRunRepeatsUndecidedGates(t *testing.T) {
 	turns := 0
 	r := &result.Result{Environment: result.NewEnvironment()}
 	err := Run(ctx, o, r, func(what string) {
-		if started = append(started, what); strings.HasPrefix(what, "get-p16") {
+		started = append(started, what)
+		if strings.HasPrefix(what, "get-p16") {
 			if turns++; turns == 3 {
 				turns--
 				cancel()

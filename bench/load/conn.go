@@ -58,7 +58,8 @@ func (c *conn) flush() bool {
 	}
 	for c.sent < len(c.out) || c.secured.hasUnsent() {
 		n, alive := c.send(c.out[c.sent:])
-		if c.sent += n; !alive {
+		c.sent += n
+		if !alive {
 			return false
 		}
 		if n == 0 && (c.sent < len(c.out) || c.secured.hasUnsent()) {

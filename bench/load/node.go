@@ -39,7 +39,8 @@ func (n *node) take(pipeline int) []entry {
 		end = min(end, n.circle)
 	}
 	requests := n.entries[n.cursor:end:end]
-	if n.cursor = end; !n.once {
+	n.cursor = end
+	if !n.once {
 		n.cursor %= n.circle
 	}
 	return requests

@@ -168,7 +168,8 @@ func TestNodeTake(t *testing.T) {
 		}
 	}
 	n := &node{}
-	if n.load(nil, 3, false); n.take(3) != nil {
+	n.load(nil, 3, false)
+	if n.take(3) != nil {
 		t.Error("no entries have requests")
 	}
 }

@@ -50,7 +50,8 @@ func TestTrustWithSeveralThreads(t *testing.T) {
 	if err := s.Trust(); err != nil {
 		t.Error(err)
 	}
-	if s.OwnCPU, s.Busy = 500*time.Millisecond, 900*time.Millisecond; s.Trust() == nil {
+	s.OwnCPU, s.Busy = 500*time.Millisecond, 900*time.Millisecond
+	if s.Trust() == nil {
 		t.Error("a generator that was busy for 90 % of the time is trusted")
 	}
 }

@@ -27,7 +27,8 @@ type ender struct {
 }
 
 func (e *ender) Starting(name string, elapsed, estimate time.Duration) {
-	if e.started = append(e.started, name); name == e.last {
+	e.started = append(e.started, name)
+	if name == e.last {
 		e.end()
 	}
 }

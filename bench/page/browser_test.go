@@ -27,6 +27,16 @@ func TestFitsPhone(t *testing.T) {
 	}
 }
 
+func TestPhoneShowsTheWinner(t *testing.T) {
+	b := browsertest.Find(t)
+	said := b.Open(b.Save(pageOf(t, sample())), browsertest.Phone).Ask(`
+		const head = [...document.querySelectorAll(".overview th")].find((e) => e.textContent === "fastest");
+		return String(head.getBoundingClientRect().right <= document.documentElement.clientWidth);`)
+	if said != "true" {
+		t.Error("the column of the fastest is off the screen")
+	}
+}
+
 // TestRunsNothingHostile: texts of a target cannot run scripts or add elements.
 func TestRunsNothingHostile(t *testing.T) {
 	b := browsertest.Find(t)

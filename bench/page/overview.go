@@ -51,7 +51,8 @@ func (v *view) overviewRow(s *result.Series, compared map[string]*duet.Compariso
 		cell := overviewCell{Target: t, Value: valueOf(s, t.Name, duet.Throughput),
 			Bar: px(100 * rates[t.Name] / highest)}
 		if c := compared[t.Name]; c != nil {
-			if cell.Ratio = fmt.Sprintf("%.2f×", c.Ratio); c.Verdict == stats.Inconclusive {
+			cell.Ratio = fmt.Sprintf("%.2f×", c.Ratio)
+			if c.Verdict == stats.Inconclusive {
 				cell.Ratio = "(" + cell.Ratio + ")"
 			}
 		}

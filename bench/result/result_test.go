@@ -57,7 +57,8 @@ func TestFigure(t *testing.T) {
 	}
 	once := Figure{Unit: "bytes",
 		Parties: []Measured{{Name: "base", Trials: []float64{100}}, {Name: "other", Trials: []float64{50}}}}
-	if once.Conclude(false, 1); len(once.Comparisons) != 0 || once.Trouble != "" ||
+	once.Conclude(false, 1)
+	if len(once.Comparisons) != 0 || once.Trouble != "" ||
 		once.Ratio(&once.Parties[1]) != 0.5 {
 		t.Errorf("%+v", once)
 	}

@@ -82,7 +82,8 @@ func translate(args []string) ([]string, error) {
 func quoted(args []string) string {
 	words := make([]string, len(args))
 	for i, arg := range args {
-		if words[i] = arg; strings.ContainsAny(arg, " '$|(") {
+		words[i] = arg
+		if strings.ContainsAny(arg, " '$|(") {
 			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 		}
 	}

@@ -407,7 +407,8 @@ func TestWatchersSeeAFrameBeforeItsReceiver(t *testing.T) {
 	}
 	stop()
 	close(release)
-	if link.in = bus.NewReader(link.conn); link.echoed(soon) != "auth-ack" || len(seen) > 0 {
+	link.in = bus.NewReader(link.conn)
+	if link.echoed(soon) != "auth-ack" || len(seen) > 0 {
 		t.Error("the frame is lost, or the watcher has not stopped")
 	}
 }
@@ -438,7 +439,8 @@ func TestMovedNodeHasOnlyItsNewBusPort(t *testing.T) {
 	for _, open := range []*backend{&moved, &first} {
 		for _, b := range []*backend{&first, &moved} {
 			link := busOf(t, nodes["A"], b)
-			if link.send(bus.Ping); (link.echoed(soon) == "ping") != (b == open) {
+			link.send(bus.Ping)
+			if (link.echoed(soon) == "ping") != (b == open) {
 				t.Errorf("port %d is to be open, and %d was tried", open.port, b.port)
 			}
 		}

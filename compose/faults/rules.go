@@ -60,7 +60,8 @@ func (r *Rules) StallSync(node string, after bool) {
 	if r.syncs == nil {
 		r.syncs = map[string]int{}
 	}
-	if r.syncs[node] = 1; after {
+	r.syncs[node] = 1
+	if after {
 		r.syncs[node]++
 	}
 }

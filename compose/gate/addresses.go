@@ -19,7 +19,8 @@ type translator struct {
 
 func (g *Gates) translator(client net.Conn) translator {
 	t := translator{ports: map[string]string{}}
-	if t.host, _, _ = net.SplitHostPort(client.LocalAddr().String()); g.options.Announce != nil {
+	t.host, _, _ = net.SplitHostPort(client.LocalAddr().String())
+	if g.options.Announce != nil {
 		t.host = g.options.Announce(client)
 	}
 	announced := map[string]int{}
@@ -76,7 +77,8 @@ var (
 func (t translator) text(e *Exchange, v *wire.Value) {
 	form := redirection
 	if !v.IsError() {
-		if form = nodeLine; e.clusterCommand() == "" {
+		form = nodeLine
+		if e.clusterCommand() == "" {
 			return
 		}
 	}

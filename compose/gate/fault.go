@@ -37,8 +37,8 @@ type Fault struct {
 type Injection struct {
 	gates *Gates
 	fault Fault
-	nodes []string // none: all
-	last  int      // the number of the last connection before it
+	nodes *[]string // none: all. The pointer keeps Injection comparable, as it was released
+	last  int       // the number of the last connection before it
 	hits  int
 	first time.Time
 }
@@ -50,14 +50,14 @@ func (g *Gates) Inject(f Fault) *Injection { return g.InjectAt(nil, f) }
 func (g *Gates) InjectAt(nodes []string, f Fault) *Injection {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	i := &Injection{gates: g, fault: f, last: g.evaluation.Connections}
+	i := &Injection{gates: g, fault: f, nodes: new([]string), last: g.evaluation.Connections}
 	for _, node := range append([]string{f.Node}, nodes...) {
 		behind := slices.IndexFunc(g.gates, func(one *gate) bool { return g.addrOf(one.announced) == node })
 		if behind >= 0 {
 			node = g.gates[behind].node
 		}
 		if node != "" {
-			i.nodes = append(i.nodes, node)
+			*i.nodes = append(*i.nodes, node)
 		}
 	}
 	g.injections = append(g.injections, i)
@@ -112,7 +112,7 @@ func (i *Injection) isOver(now time.Time) bool {
 
 func (i *Injection) matches(e *Exchange) bool {
 	f := &i.fault
-	if len(i.nodes) > 0 && !slices.Contains(i.nodes, e.Node) || f.OnlyOpen && e.Connection > i.last ||
+	if len(*i.nodes) > 0 && !slices.Contains(*i.nodes, e.Node) || f.OnlyOpen && e.Connection > i.last ||
 		f.Key != "" && !slices.Contains(e.Request[1:], f.Key) {
 		return false
 	}

@@ -185,11 +185,13 @@ func (l *link) readReplies() {
 			if late := max(r.fault.Delay, r.fault.Stall); late > 0 {
 				due = time.Now().Add(late)
 			}
-			if lost = lost || r.fault.LoseReply; time.Now().Before(due) {
+			lost = lost || r.fault.LoseReply
+			if time.Now().Before(due) {
 				r.Due = due
 			}
 			r.Lost = lost || l.isGone()
-			if raw = l.answer(r, reply, raw); r.fault.Stall > 0 && !lost {
+			raw = l.answer(r, reply, raw)
+			if r.fault.Stall > 0 && !lost {
 				l.hold(heldReply{raw[:len(raw)/2], before})
 				raw = raw[len(raw)/2:]
 			}
@@ -206,7 +208,8 @@ func (l *link) answer(r *request, reply wire.Value, raw []byte) []byte {
 	if r.fault.Error != "" {
 		reply = wire.Value{Kind: wire.Error, Text: strings.Join(strings.Fields(r.fault.Error), " ")}
 	}
-	if r.Reply = reply; r.fault.Error != "" || namesNodes(&r.Exchange) {
+	r.Reply = reply
+	if r.fault.Error != "" || namesNodes(&r.Exchange) {
 		r.Reply = l.gates.translator(l.client).reply(&r.Exchange)
 		if alter := l.gates.options.AlterTopology; alter != nil && r.AsksForTopology() {
 			r.Reply = alter(r.Exchange)
@@ -285,7 +288,8 @@ func (l *link) deliver() {
 func (g *Gates) record(e *Exchange) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if g.evaluation.add(e); g.options.Observe != nil {
+	g.evaluation.add(e)
+	if g.options.Observe != nil {
 		g.options.Observe(*e)
 	}
 }

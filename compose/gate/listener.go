@@ -47,8 +47,10 @@ func (g *Gates) open(one *gate, l *listener) error {
 	}
 	for _, host := range g.options.Hosts {
 		network := "tcp" // for which 0.0.0.0 would take the port of :: too
-		if ip, err := netip.ParseAddr(host); err == nil {
-			network = map[bool]string{true: "tcp4", false: "tcp6"}[ip.Is4()]
+		if ip, err := netip.ParseAddr(host); err == nil && ip.Is4() {
+			network = "tcp4"
+		} else if err == nil {
+			network = "tcp6"
 		}
 		socket, err := net.Listen(network, net.JoinHostPort(host, strconv.Itoa(l.port)))
 		if err != nil {

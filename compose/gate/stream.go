@@ -30,7 +30,8 @@ type stream struct {
 func (s *stream) next() (wire.Value, []byte, error) {
 	for {
 		v, n, ok, err := s.parser.Next(s.buffer[s.parsed:])
-		if s.parsed += n; ok {
+		s.parsed += n
+		if ok {
 			return v, s.take(s.parsed), nil
 		}
 		if err == nil {
@@ -79,7 +80,8 @@ func (s *stream) fill() error {
 		s.buffer = slices.Grow(s.buffer, max(readBytes, len(s.buffer)))
 	}
 	n, err := s.from.Read(s.buffer[len(s.buffer):cap(s.buffer)])
-	if s.buffer = s.buffer[:len(s.buffer)+n]; n > 0 {
+	s.buffer = s.buffer[:len(s.buffer)+n]
+	if n > 0 {
 		return nil
 	}
 	return err

@@ -22,7 +22,8 @@ func TestAReservedPortIsFreeWhileProcessesStart(t *testing.T) {
 			t.Fatal(err)
 		}
 		isFree := port.Free()
-		if port.Release(); !isFree {
+		port.Release()
+		if !isFree {
 			t.Fatalf("port %d or its bus port is in use just after it was reserved", port.Number)
 		}
 	}

@@ -103,7 +103,8 @@ func (a action) command() *cobra.Command {
 		func(out io.Writer, done answer) { fmt.Fprintln(out, done.Done) })
 	cmd.Flags().AddFlagSet(fields)
 	required, _, _ := strings.Cut(a.args, "[")
-	if cmd.Args = cobra.ExactArgs(len(strings.Fields(required))); strings.Contains(a.args, "...") {
+	cmd.Args = cobra.ExactArgs(len(strings.Fields(required)))
+	if strings.Contains(a.args, "...") {
 		cmd.Args = cobra.MinimumNArgs(len(strings.Fields(required)))
 	}
 	if strings.Contains(a.args, "NODE") {

@@ -66,7 +66,8 @@ func onEachServer(t *testing.T, test func(*testing.T, *running), flags ...string
 	t.Parallel()
 	for _, server := range []string{"reference", "redis-server"} {
 		t.Run(server, func(t *testing.T) {
-			if t.Parallel(); server != "reference" {
+			t.Parallel()
+			if server != "reference" {
 				needs.Program(t, server)
 			}
 			test(t, startCluster(t, append([]string{"--target", server}, flags...)...))

@@ -189,7 +189,8 @@ func (s *service) Stop() string {
 
 // close ends all requests, and frees the ports. It leaves the servers to their owner.
 func (s *service) close() {
-	if s.stop(); s.http != nil {
+	s.stop()
+	if s.http != nil {
 		s.http.Close()
 	}
 	s.mutex.Lock()

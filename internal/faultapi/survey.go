@@ -30,7 +30,8 @@ func (s *service) survey(ctx context.Context) survey {
 		}
 		asking.Go(func() {
 			text, err := forming.Text(ctx, n.Addr(), "CLUSTER", "NODES")
-			if v.late[i] = target.TimedOut(err); err == nil {
+			v.late[i] = target.TimedOut(err)
+			if err == nil {
 				v.views[i], _ = wire.Lenient.Nodes(text)
 			}
 		})

@@ -19,7 +19,8 @@ import (
 //		find m.lastVoteEpoch == m.currentEpoch   code that occurs once in it; "find 2/3 ..." is the second of three
 //		make @ && !has(VoteTwice)                what it becomes. @ is the code that was found
 //
-// Layout and comments do not matter for finding code. All edits of a method apply to its clean source.
+// Layout and comments do not matter for finding code. All edits of a method apply to its clean source. Each has to
+// depend on a deliberate error (guard.go).
 
 // edits is the content of such a file.
 type edits struct {
@@ -39,7 +40,7 @@ type edit struct {
 }
 
 var (
-	rulesLine  = regexp.MustCompile(`^rules (\w+) of (\w+), by (\w+)$`)
+	rulesLine  = regexp.MustCompile(`^rules (\w+) of (\w+), by ([\w.]+)$`)
 	occurrence = regexp.MustCompile(`^(\d+)/(\d+) `)
 	hasDefect  = regexp.MustCompile(`(^|[^.\w])has\(`)
 )

@@ -7,6 +7,7 @@
 // that call a rule with edits are copied too.
 //
 //	edits.go   the format of defects.edits, and how an edit is applied
+//	guard.go   the check that each edit depends on a deliberate error
 //	write.go   the generated file
 package main
 

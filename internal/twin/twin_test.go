@@ -40,20 +40,21 @@ func (m rules) text(n ...int) string { return strconv.Itoa(n[0]) }
 
 func generateWith(edits string) (string, error) {
 	text, err := generate(fstest.MapFS{
-		"p.go":    {Data: []byte(cleanSource)},
-		editsFile: {Data: []byte("rules rules of Machine, by defects\n" + edits)},
+		"defect.go": {Data: []byte("package p\n\nfunc wrong(n int) int { return n }")},
+		"p.go":      {Data: []byte(cleanSource)},
+		editsFile:   {Data: []byte("rules rules of Machine, by defects\n" + edits)},
 	})
 	return strings.Join(strings.Fields(string(text)), " "), err
 }
 
 func TestTwins(t *testing.T) {
-	got, err := generateWith("in newer\n\tfind m.last\n\tmake @ ||\n\t\thas(VoteTwice)\n\tfind 1/2 epoch\n\tmake -@")
+	got, err := generateWith("in newer\n\tfind m.last\n\tmake @ ||\n\t\thas(VoteTwice)\n\tfind 1/2 epoch\n\tmake wrong(@)")
 	for _, want := range []string{
 		"if m.defects == (defect.Set{}) { return rules{m}.newer(epoch) } else { return m.twinNewer(epoch) }",
-		"twinNewer(epoch int) bool { log(m, -epoch)",
+		"twinNewer(epoch int) bool { log(m, wrong(epoch))",
 		"m.last || m.defects.Has(defect.VoteTwice) }",
 		"twinOfVote(epoch int) bool { return m.newer(epoch) }",
-		"func (m *Machine) text(n ...int) string { return rules{m}.text(n...) }",
+		"// The rule is in p.go. func (m *Machine) text(n ...int) string { return rules{m}.text(n...) }",
 	} {
 		if err != nil || !strings.Contains(got, want) || strings.Contains(got, "strconv") {
 			t.Errorf("%v: want %s, and no unused import, in:\n%s", err, want, got)
@@ -63,14 +64,16 @@ func TestTwins(t *testing.T) {
 
 func TestWrongEdits(t *testing.T) {
 	for edits, want := range map[string]string{
-		"in older\n\tfind m.last\n\tmake 0":                        "defects.edits:3: 0 methods",
-		"in newer\n\tfind m.first\n\tmake 0":                       `defects.edits:3: "m.first" occurs 0 times`,
-		"in newer\n\tfind epoch\n\tmake 0":                         "occurs 2 times, not 1",
-		"in newer\n\tfind 3/2 epoch\n\tmake 0":                     "adapt the edit",
-		"in newer\n\tfind m.last":                                  "needs code to find and code to make",
-		"in newer\n\tfind m.last\n\tmake 0\n\tfind last\n\tmake 1": "defects.edits:5: another edit",
-		"in newer\n\tfind m.last\n\tmake @ && && true":             "valid Go near",
-		"in newer\n    find m.last":                                "defects.edits:3: expected",
+		"in older\n\tfind m.last\n\tmake 0":                                "defects.edits:3: 0 methods",
+		"in newer\n\tfind m.first\n\tmake 0":                               `defects.edits:3: "m.first" occurs 0 times`,
+		"in newer\n\tfind epoch\n\tmake 0":                                 "occurs 2 times, not 1",
+		"in newer\n\tfind 3/2 epoch\n\tmake 0":                             "adapt the edit",
+		"in newer\n\tfind m.last":                                          "needs code to find and code to make",
+		"in newer\n\tfind m.last\n\tmake 0\n\tfind last\n\tmake 1":         "defects.edits:5: another edit",
+		"in newer\n\tfind m.last\n\tmake @ && && has(X)":                   "valid Go near",
+		"in newer\n\tfind m.last\n\tmake 0":                                "defects.edits:3: this edit depends on no deliberate error",
+		"in newer\n\tfind m.last\n\tmake has(X)\n\tfind log\n\tmake m.log": "defects.edits:5: this edit depends on no",
+		"in newer\n    find m.last":                                        "defects.edits:3: expected",
 	} {
 		if _, err := generateWith(edits); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q gives %v, want %s", edits, err, want)

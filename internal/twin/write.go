@@ -24,6 +24,7 @@ const defectPackage = `"github.com/clusterspec/clusterspec/reference/defect"`
 type rule struct {
 	*ast.FuncDecl
 	receiver, of    string // the name and the type of its receiver
+	file            string
 	signature, body string // its source after the name
 	copied          bool   // it has edits, or calls a rule that is copied
 }
@@ -33,6 +34,7 @@ type source struct {
 	name    string
 	rules   []*rule           // sorted by type and name, so that moving one changes nothing
 	imports map[string]string // the source of each import, by its name
+	helpers map[string]bool   // the names that the files defect*.go declare
 }
 
 // generate returns the generated file of a package.
@@ -64,7 +66,7 @@ func generate(dir fs.FS) ([]byte, error) {
 }
 
 func readSource(dir fs.FS, wrappers map[string]wrapper) (*source, error) {
-	s := &source{imports: map[string]string{}}
+	s := &source{imports: map[string]string{}, helpers: map[string]bool{}}
 	names, _ := fs.Glob(dir, "*.go") // the pattern is valid
 	for _, name := range names {
 		if name == generatedFile || strings.HasSuffix(name, "_test.go") {
@@ -79,7 +81,10 @@ func readSource(dir fs.FS, wrappers map[string]wrapper) (*source, error) {
 			return nil, err
 		}
 		s.name = file.Name.Name
-		s.read(file, wrappers, func(from, to token.Pos) string {
+		if strings.HasPrefix(name, "defect") {
+			addDeclared(s.helpers, file)
+		}
+		s.read(name, file, wrappers, func(from, to token.Pos) string {
 			return string(text[from-file.FileStart : to-file.FileStart])
 		})
 	}
@@ -90,7 +95,9 @@ func readSource(dir fs.FS, wrappers map[string]wrapper) (*source, error) {
 }
 
 // read adds the imports and the rules of a file.
-func (s *source) read(file *ast.File, wrappers map[string]wrapper, text func(from, to token.Pos) string) {
+func (s *source) read(
+	fileName string, file *ast.File, wrappers map[string]wrapper, text func(from, to token.Pos) string,
+) {
 	for _, spec := range file.Imports {
 		name := importName(spec.Path.Value)
 		if spec.Name != nil {
@@ -105,7 +112,7 @@ func (s *source) read(file *ast.File, wrappers map[string]wrapper, text func(fro
 		}
 		receiver := f.Recv.List[0]
 		if of := text(receiver.Type.Pos(), receiver.Type.End()); wrappers[of] != (wrapper{}) {
-			s.rules = append(s.rules, &rule{FuncDecl: f, receiver: receiver.Names[0].Name, of: of,
+			s.rules = append(s.rules, &rule{FuncDecl: f, receiver: receiver.Names[0].Name, of: of, file: fileName,
 				signature: text(f.Name.End(), f.Body.Pos()), body: text(f.Body.Lbrace+1, f.Body.Rbrace)})
 		}
 	}
@@ -127,6 +134,9 @@ func (s *source) edit(all *edits) error {
 		r := named[0]
 		body, err := apply(r.body, all.methods[name], r.receiver+"."+all.wrappers[r.of].defects)
 		if err != nil {
+			return err
+		}
+		if err := checkGuarded(all.methods[name], s.helpers); err != nil {
 			return err
 		}
 		r.body, r.copied = body, true
@@ -186,7 +196,11 @@ func (r *rule) write(out *bytes.Buffer, w wrapper) {
 		for _, comment := range cmp.Or(r.Doc, new(ast.CommentGroup)).List {
 			fmt.Fprintln(out, comment.Text)
 		}
+		if r.Doc != nil {
+			fmt.Fprintln(out, "//")
+		}
 	}
+	fmt.Fprintf(out, "// The rule is in %s.\n", r.file)
 	call := func(receiver, name string) string {
 		text := fmt.Sprintf("%s.%s(%s)", receiver, name, strings.Join(arguments, ", "))
 		if r.Type.Results != nil {

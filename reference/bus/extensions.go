@@ -105,7 +105,7 @@ func (e *Extensions) parse(b []byte, count int, t *texts) error {
 }
 
 // parseOne decodes one extension. As in Redis, the last of several with the same type counts. If the data is too short
-// for the type, the frame is dropped, as by newer servers; older ones read out of bounds (CVE-2026-92925).
+// for the type, the frame is dropped, as by newer servers; older ones read out of bounds (CVE-2026-92925). See FRAME-7.
 func (e *Extensions) parseOne(kind uint16, data []byte, t *texts) error {
 	switch kind {
 	case extHostname, extNodename, extClientIPv6, extZone:

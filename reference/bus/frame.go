@@ -87,7 +87,7 @@ type Frame struct {
 }
 
 // Length returns the length of the frame that starts at head, or 0 if there are fewer than HeadBytes. After
-// ErrSignature or ErrLength, close the link.
+// ErrSignature or ErrLength, close the link. See FRAME-2.
 func Length(head []byte) (int, error) {
 	if len(head) < HeadBytes {
 		return 0, nil
@@ -133,7 +133,7 @@ func Peek(head []byte) Outline {
 }
 
 // Parse decodes b, which must be exactly one frame. It reuses the slices of f; Channel, Payload and Module.Data are
-// parts of b. After ErrDropped only f.Type is valid, for the counter of received messages.
+// parts of b. After ErrDropped only f.Type is valid, for the counter of received messages. See FRAME-3.
 func (f *Frame) Parse(b []byte) error {
 	n, err := Length(b)
 	if err != nil {

@@ -220,7 +220,8 @@ func TestInternedTextsAreBounded(t *testing.T) {
 		}
 	}
 	kept := len(keep.seen)
-	if keep.intern(make([]byte, maxInternedBytes+1)); len(keep.seen) != kept {
+	keep.intern(make([]byte, maxInternedBytes+1))
+	if len(keep.seen) != kept {
 		t.Error("a text longer than any name is kept")
 	}
 }
@@ -256,7 +257,8 @@ func TestExtensionsNeedNoFlag(t *testing.T) {
 	want := Extensions{
 		Present: true, Hostname: "h", HasHostname: true, Nodename: "n", HasNodename: true, ShardID: idOf("5d"),
 	}
-	if got.Ext.Forgotten = nil; !reflect.DeepEqual(got.Ext, want) || !got.Message.Has(ExtData) {
+	got.Ext.Forgotten = nil
+	if !reflect.DeepEqual(got.Ext, want) || !got.Message.Has(ExtData) {
 		t.Errorf("the extensions are %+v with flags %v, want %+v", got.Ext, got.Message, want)
 	}
 }

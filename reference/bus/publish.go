@@ -8,6 +8,7 @@ import (
 // publishHeadBytes is the size of the lengths of channel and message, 4 bytes each, which precede both.
 const publishHeadBytes = 8
 
+// See FRAME-9.
 func (f *Frame) parsePublish(body []byte) error {
 	if len(body) < publishHeadBytes {
 		return drop("%v carries %d bytes, want at least %d", f.Type, len(body), publishHeadBytes)

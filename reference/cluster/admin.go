@@ -17,6 +17,7 @@ func (e ReplyError) Error() string { return string(e) }
 
 // Forget removes a node and blacklists it, so that gossip cannot add it again for BlacklistTTL. The other nodes are
 // told to do the same (docs/protocol/bus.md, FORGOTTEN_NODE), so forgetting a node twice is not an error.
+// See FORGET-1, FORGET-2.
 func (m protocol) Forget(now clock.Instant, id string) error {
 	m.now = now
 	p := m.lookup(id)
@@ -43,7 +44,7 @@ func (m protocol) forget(p *Peer) {
 	m.wantState = true
 }
 
-// Replicate makes us a replica of node id.
+// Replicate makes us a replica of node id. See REPLICA-1, REPLICA-2, ADMIN-1.
 func (m protocol) Replicate(now clock.Instant, id string) error {
 	m.now = now
 	p := m.lookup(id)
@@ -62,7 +63,7 @@ func (m protocol) Replicate(now clock.Instant, id string) error {
 }
 
 // ReplicateNoOne turns a replica into an empty primary with its own shard and no slots (Valkey 9). It does nothing on a
-// primary.
+// primary. See REPLICA-5.
 func (m protocol) ReplicateNoOne(now clock.Instant) {
 	m.now = now
 	if m.self.IsPrimary() {
@@ -80,7 +81,7 @@ func (m protocol) ReplicateNoOne(now clock.Instant) {
 }
 
 // Reset forgets all other nodes and all slots; a replica becomes an empty primary in a shard of its own. A hard reset
-// also assigns a new id and sets the epochs to 0 (clusterReset).
+// also assigns a new id and sets the epochs to 0 (clusterReset). See RESET-1, RESET-2.
 func (m protocol) Reset(now clock.Instant, hard bool) error {
 	m.now = now
 	if m.self.IsPrimary() && m.data.Keys() != 0 {
@@ -112,7 +113,7 @@ func (m protocol) Reset(now clock.Instant, hard bool) error {
 	return nil
 }
 
-// CountFailureReports counts the primaries that report node id as failing.
+// CountFailureReports counts the primaries that report node id as failing. See SUSPECT-3.
 func (m protocol) CountFailureReports(id string) (int, error) {
 	p := m.lookup(id)
 	if p == nil {
@@ -121,7 +122,7 @@ func (m protocol) CountFailureReports(id string) (int, error) {
 	return m.countReports(p), nil
 }
 
-// Replicas lists the replicas of primary id.
+// Replicas lists the replicas of primary id. See NODES-2.
 func (m protocol) Replicas(id string) ([]*Peer, error) {
 	p := m.lookup(id)
 	switch {

@@ -10,7 +10,7 @@ import (
 // Slot claims (docs/protocol/claims.md). Every header lists the slots that the sender's primary owns, with its
 // configEpoch. A claim with a higher epoch takes the slot; a node that claims with an older one gets an UPDATE.
 
-// learnSlots compares the slots in the header with the slot table.
+// learnSlots compares the slots in the header with the slot table. See CLAIM-3, CLAIM-4.
 func (m protocol) learnSlots(sender *Peer, f *bus.Frame) {
 	claimant := sender.ShardPrimary()
 	if claimant == nil {
@@ -29,7 +29,7 @@ func (m protocol) learnSlots(sender *Peer, f *bus.Frame) {
 }
 
 // correctClaims sends an UPDATE if the sender claims a slot whose owner has a higher configEpoch. It is about the first
-// such owner; others follow with the next pings. Replicas send UPDATE too.
+// such owner; others follow with the next pings. Replicas send UPDATE too. See CLAIM-2.
 func (m protocol) correctClaims(sender *Peer, f *bus.Frame) {
 	if !m.reachable(sender) {
 		return
@@ -53,7 +53,7 @@ func (m protocol) sendUpdate(to, owner *Peer) {
 	m.note(UpdateSent, to, owner.ConfigEpoch, owner.title())
 }
 
-// receiveUpdate applies a newer configuration of a slot owner, whoever sends it.
+// receiveUpdate applies a newer configuration of a slot owner, whoever sends it. See CLAIM-5.
 func (m protocol) receiveUpdate(f *bus.Frame) {
 	u := &f.Update
 	p := m.byID.find(&u.ID)
@@ -73,7 +73,7 @@ func (m protocol) receiveUpdate(f *bus.Frame) {
 func (m protocol) unclaimed(s slot.Slot) bool { return m.owner[s] == nil || m.notClaiming.Has(s) }
 
 // adoptClaims binds the claimed slots to p where its epoch is high enough, and adapts our own role
-// (clusterUpdateSlotsConfigWith).
+// (clusterUpdateSlotsConfigWith). See CLAIM-1, CLAIM-9.
 func (m protocol) adoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 	m.followOpenSlots(p, epoch, claimed)
 	ours := m.self.ShardPrimary()
@@ -112,6 +112,7 @@ func (m protocol) adoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 }
 
 // concludeClaims decides whether we become a replica after p took slots from ours, the primary of our shard.
+// See CLAIM-7, CLAIM-8.
 func (m protocol) concludeClaims(p, ours *Peer, nothingElse bool, taken int, stray *slot.Set) {
 	switch {
 	case taken > 0 && ours.slotCount == 0 && (m.options.AllowReplicaMigration || nothingElse):
@@ -135,7 +136,7 @@ func (m protocol) followsReplica() bool {
 	return primary != nil && primary.Primary != nil && primary.Primary != m.self
 }
 
-// followPrimaryOfPrimary makes us a replica of the node that our primary replicates.
+// followPrimaryOfPrimary makes us a replica of the node that our primary replicates. See CLAIM-10.
 func (m protocol) followPrimaryOfPrimary() {
 	old := m.self.Primary
 	m.note(PrimaryReplaced, nil, 0, old.Primary.ID.String()+" from "+old.ID.String())

@@ -18,7 +18,7 @@ const (
 // Deadline is the monotonic time of the next Tick that does something.
 func (m protocol) Deadline() clock.Millis { return m.nextCron }
 
-// Tick runs the periodic work when it is due (clusterCron, docs/protocol/failure-detection.md).
+// Tick runs the periodic work when it is due (clusterCron, docs/protocol/failure-detection.md). See ADMIN-2.
 func (m protocol) Tick(now clock.Instant) {
 	if now.Mono < m.nextCron {
 		return
@@ -45,7 +45,7 @@ func (m protocol) Tick(now clock.Instant) {
 }
 
 // connectPeers dials every peer without an outbound link, failed ones included, and removes handshakes that timed out
-// (clusterNodeCronHandleReconnect).
+// (clusterNodeCronHandleReconnect). See LINK-1, JOIN-2.
 func (m protocol) connectPeers() {
 	m.suspects = 0
 	handshakeTimeout := m.handshakeTimeout()
@@ -88,6 +88,7 @@ func (m protocol) pingOldest() {
 }
 
 // checkPeers pings the peers that are due, drops dead links and marks peers as PFAIL. It also counts working replicas.
+// See PING-1, PING-2, PING-3.
 func (m protocol) checkPeers() replicaCounts {
 	var c replicaCounts
 	var suspected []*Peer
@@ -120,7 +121,7 @@ func (m protocol) checkPeers() replicaCounts {
 }
 
 // dropStaleLink closes a link without replies, so that the next cron opens a new one: perhaps only the connection is
-// dead, not the node.
+// dead, not the node. See LINK-1.
 func (m protocol) dropStaleLink(p *Peer, half clock.Millis) {
 	l := p.outbound
 	if l != nil && p.PingSent != 0 && m.now.Mono-l.createdAt.Mono > m.options.NodeTimeout &&

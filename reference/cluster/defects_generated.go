@@ -20,15 +20,21 @@ import (
 )
 
 // Accepted reports a new connection to our bus port, with the IP addresses of both ends.
+//
+// The rule is in link.go.
 func (m *Machine) Accepted(now clock.Instant, remoteIP, localIP string) LinkID {
 	return protocol{m}.Accepted(now, remoteIP, localIP)
 }
 
 // AcceptsSecret reports whether a secret is that of a known node.
+//
+// The rule is in extensions.go.
 func (m *Machine) AcceptsSecret(secret []byte) bool { return protocol{m}.AcceptsSecret(secret) }
 
 // AddSlots binds slots without an owner to us: CLUSTER ADDSLOTS (ranges of one slot) and ADDSLOTSRANGE. It changes all
-// of them or none. As in Redis, replicas may do it too.
+// of them or none. As in Redis, replicas may do it too. See ASSIGN-1, ASSIGN-2.
+//
+// The rule is in slots.go.
 func (m *Machine) AddSlots(now clock.Instant, ranges []slot.Range) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.AddSlots(now, ranges)
@@ -48,10 +54,14 @@ func (m *Machine) twinOfAddSlots(now clock.Instant, ranges []slot.Range) error {
 }
 
 // AnyOpen reports whether SETSLOT has marked any slot as importing or migrating.
+//
+// The rule is in takeslots.go.
 func (m *Machine) AnyOpen() (importing, migrating bool) { return protocol{m}.AnyOpen() }
 
 // AppendFile appends the content of nodes.conf. It writes line by line for speed: while a large cluster forms, almost
-// every frame leads to a save.
+// every frame leads to a save. See CONF-2.
+//
+// The rule is in file.go.
 func (m *Machine) AppendFile(dst []byte) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.AppendFile(dst)
@@ -101,7 +111,9 @@ func (m *Machine) twinOfAppendFile(dst []byte) []byte {
 	return nodesconf.AppendVars(dst, m.currentEpoch, m.lastVoteEpoch)
 }
 
-// AppendInfo appends the text of CLUSTER INFO (docs/protocol/topology.md).
+// AppendInfo appends the text of CLUSTER INFO (docs/protocol/topology.md). See INFO-1, INFO-2.
+//
+// The rule is in info.go.
 func (m *Machine) AppendInfo(dst []byte) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.AppendInfo(dst)
@@ -163,6 +175,8 @@ func (m *Machine) twinOfAppendInfo(dst []byte) []byte {
 }
 
 // AppendNode appends p's line of CLUSTER NODES without the end of line, as CLUSTER REPLICAS lists it.
+//
+// The rule is in nodestext.go.
 func (m *Machine) AppendNode(dst []byte, p *Peer, unused2 clock.Instant) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.AppendNode(dst, p, unused2)
@@ -176,6 +190,8 @@ func (m *Machine) twinOfAppendNode(dst []byte, p *Peer, unused2 clock.Instant) [
 }
 
 // AppendNodeAt is AppendNode with another address.
+//
+// The rule is in nodestext.go.
 func (m *Machine) AppendNodeAt(dst []byte, p *Peer, ip string, port uint16) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.AppendNodeAt(dst, p, ip, port)
@@ -192,6 +208,8 @@ func (m *Machine) twinOfAppendNodeAt(dst []byte, p *Peer, ip string, port uint16
 }
 
 // AppendNodeFor is AppendNode with the port for clients with or without TLS.
+//
+// The rule is in nodestext.go.
 func (m *Machine) AppendNodeFor(dst []byte, p *Peer, secured bool) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.AppendNodeFor(dst, p, secured)
@@ -207,6 +225,8 @@ func (m *Machine) twinOfAppendNodeFor(dst []byte, p *Peer, secured bool) []byte 
 // BeforeSleep does the work that the inputs of the turn left, and emits Save if nodes.conf must be written
 // (clusterBeforeSleep). Redis saves the epoch of an election one turn after the vote request; here it happens in the
 // same turn.
+//
+// The rule is in machine.go.
 func (m *Machine) BeforeSleep(now clock.Instant) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.BeforeSleep(now)
@@ -233,7 +253,9 @@ func (m *Machine) twinOfBeforeSleep(now clock.Instant) {
 	}
 }
 
-// BumpEpoch raises our configEpoch above all others, unless it is the highest already, and returns it.
+// BumpEpoch raises our configEpoch above all others, unless it is the highest already, and returns it. See EPOCH-4.
+//
+// The rule is in epoch.go.
 func (m *Machine) BumpEpoch() (epoch uint64, bumped bool) {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.BumpEpoch()
@@ -252,6 +274,8 @@ func (m *Machine) twinOfBumpEpoch() (epoch uint64, bumped bool) {
 
 // CheckSetSlot returns the error of CLUSTER SETSLOT on a replica, and nil on a primary. Redis checks this before the
 // arguments; the four methods below check it too.
+//
+// The rule is in openslots.go.
 func (m *Machine) CheckSetSlot() error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.CheckSetSlot()
@@ -271,6 +295,8 @@ func (m *Machine) twinOfCheckSetSlot() error {
 }
 
 // CheckSlotChange returns the error of a CLUSTER SETSLOT with valid arguments, without carrying it out.
+//
+// The rule is in openslots.go.
 func (m *Machine) CheckSlotChange(s slot.Slot, change SlotChange, id string) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.CheckSlotChange(s, change, id)
@@ -309,9 +335,13 @@ func (m *Machine) twinOfCheckSlotChange(s slot.Slot, change SlotChange, id strin
 
 // ClientPort is the port where other nodes connect as clients, with TLS or without. If a node is not known to have such
 // a port, it is the one that it has.
+//
+// The rule is in machine.go.
 func (m *Machine) ClientPort(p *Peer, secured bool) uint16 { return protocol{m}.ClientPort(p, secured) }
 
 // Closed reports that a link ended or a Dial failed. The next cron dials again.
+//
+// The rule is in link.go.
 func (m *Machine) Closed(now clock.Instant, id LinkID) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.Closed(now, id)
@@ -336,6 +366,8 @@ func (m *Machine) twinOfClosed(now clock.Instant, id LinkID) {
 }
 
 // Connected reports that a Dial succeeded; localIP is our end's address (clusterLinkConnectHandler).
+//
+// The rule is in link.go.
 func (m *Machine) Connected(now clock.Instant, id LinkID, localIP string) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.Connected(now, id, localIP)
@@ -365,7 +397,9 @@ func (m *Machine) twinOfConnected(now clock.Instant, id LinkID, localIP string) 
 	}
 }
 
-// CountFailureReports counts the primaries that report node id as failing.
+// CountFailureReports counts the primaries that report node id as failing. See SUSPECT-3.
+//
+// The rule is in admin.go.
 func (m *Machine) CountFailureReports(id string) (int, error) {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.CountFailureReports(id)
@@ -386,12 +420,18 @@ func (m *Machine) twinOfCountFailureReports(id string) (int, error) {
 }
 
 // CountSent counts the bytes of a sent frame, which only the driver knows.
+//
+// The rule is in stats.go.
 func (m *Machine) CountSent(t bus.Type, wireBytes int) { protocol{m}.CountSent(t, wireBytes) }
 
 // CurrentEpoch is the highest epoch seen in the cluster.
+//
+// The rule is in machine.go.
 func (m *Machine) CurrentEpoch() uint64 { return protocol{m}.CurrentEpoch() }
 
 // CutLinks closes the link that we opened to a node (to), the one that it opened to us (from), or both.
+//
+// The rule is in debug.go.
 func (m *Machine) CutLinks(now clock.Instant, id string, to, from bool) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.CutLinks(now, id, to, from)
@@ -416,10 +456,14 @@ func (m *Machine) twinOfCutLinks(now clock.Instant, id string, to, from bool) er
 }
 
 // Deadline is the monotonic time of the next Tick that does something.
+//
+// The rule is in cron.go.
 func (m *Machine) Deadline() clock.Millis { return protocol{m}.Deadline() }
 
 // DelSlots unbinds slots, whoever owns them: CLUSTER DELSLOTS and DELSLOTSRANGE. It changes all of them or none, and
-// only in our own table.
+// only in our own table. See ASSIGN-1, ASSIGN-2.
+//
+// The rule is in slots.go.
 func (m *Machine) DelSlots(now clock.Instant, ranges []slot.Range) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.DelSlots(now, ranges)
@@ -437,13 +481,19 @@ func (m *Machine) twinOfDelSlots(now clock.Instant, ranges []slot.Range) error {
 }
 
 // Dropped counts a frame that bus.Frame.Parse refused with bus.ErrDropped.
+//
+// The rule is in receive.go.
 func (m *Machine) Dropped(t bus.Type, wireBytes int) { protocol{m}.Dropped(t, wireBytes) }
 
 // Effects returns the effects since the last call, in order. The slice and its frames are valid until the next input.
+//
+// The rule is in effects.go.
 func (m *Machine) Effects() []Effect { return protocol{m}.Effects() }
 
 // Failover starts to replace our primary by this replica. It returns at once; the failover continues in this and later
-// turns.
+// turns. See HANDOVER-2.
+//
+// The rule is in manual.go.
 func (m *Machine) Failover(now clock.Instant, mode FailoverMode) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Failover(now, mode)
@@ -502,7 +552,9 @@ func (m *Machine) twinOfFailover(now clock.Instant, mode FailoverMode) error {
 	return nil
 }
 
-// FlushSlots unbinds all our slots.
+// FlushSlots unbinds all our slots. See ASSIGN-3.
+//
+// The rule is in slots.go.
 func (m *Machine) FlushSlots(now clock.Instant) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.FlushSlots(now)
@@ -523,6 +575,8 @@ func (m *Machine) twinOfFlushSlots(now clock.Instant) error {
 }
 
 // FollowOpenSlots replaces the open slots by those of our primary, in the form of OpenSlots.
+//
+// The rule is in shardslots.go.
 func (m *Machine) FollowOpenSlots(now clock.Instant, text string) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.FollowOpenSlots(now, text)
@@ -556,6 +610,8 @@ func (m *Machine) twinOfFollowOpenSlots(now clock.Instant, text string) {
 }
 
 // FollowSetSlot carries out a CLUSTER SETSLOT of our primary. Changes with unknown nodes are ignored.
+//
+// The rule is in shardslots.go.
 func (m *Machine) FollowSetSlot(now clock.Instant, s slot.Slot, change SlotChange, id string) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.FollowSetSlot(now, s, change, id)
@@ -597,6 +653,9 @@ func (m *Machine) twinOfFollowSetSlot(now clock.Instant, s slot.Slot, change Slo
 
 // Forget removes a node and blacklists it, so that gossip cannot add it again for BlacklistTTL. The other nodes are
 // told to do the same (docs/protocol/bus.md, FORGOTTEN_NODE), so forgetting a node twice is not an error.
+// See FORGET-1, FORGET-2.
+//
+// The rule is in admin.go.
 func (m *Machine) Forget(now clock.Instant, id string) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Forget(now, id)
@@ -632,25 +691,39 @@ func (m *Machine) twinOfForget(now clock.Instant, id string) error {
 }
 
 // Ignore drops all received frames of one type, or of all types if it is -2; another negative type ends that.
+//
+// The rule is in debug.go.
 func (m *Machine) Ignore(t int) { protocol{m}.Ignore(t) }
 
 // Importing is the node that a slot is imported from, or nil.
+//
+// The rule is in openslots.go.
 func (m *Machine) Importing(s slot.Slot) *Peer { return protocol{m}.Importing(s) }
 
 // Interference returns the settings of DEBUG, to read or change them.
+//
+// The rule is in debug.go.
 func (m *Machine) Interference() *Interference { return protocol{m}.Interference() }
 
 // IsClosed reports whether requests for a slot need no further check: the cluster is up, and the slot is neither
 // migrating nor importing.
+//
+// The rule is in slots.go.
 func (m *Machine) IsClosed(s slot.Slot) bool { return protocol{m}.IsClosed(s) }
 
 // LastVoteEpoch is the epoch of our last vote.
+//
+// The rule is in machine.go.
 func (m *Machine) LastVoteEpoch() uint64 { return protocol{m}.LastVoteEpoch() }
 
-// Links lists the links to known nodes: for each peer the outbound link, then the inbound one.
+// Links lists the links to known nodes: for each peer the outbound link, then the inbound one. See LINKS-1.
+//
+// The rule is in link.go.
 func (m *Machine) Links() []LinkInfo { return protocol{m}.Links() }
 
 // ListensAt changes both client ports, and announces them.
+//
+// The rule is in machine.go.
 func (m *Machine) ListensAt(port, tlsPort uint16) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.ListensAt(port, tlsPort)
@@ -667,6 +740,8 @@ func (m *Machine) twinOfListensAt(port, tlsPort uint16) {
 }
 
 // ListensOn changes the client port without TLS, and announces it.
+//
+// The rule is in machine.go.
 func (m *Machine) ListensOn(port uint16) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.ListensOn(port)
@@ -678,6 +753,8 @@ func (m *Machine) ListensOn(port uint16) {
 func (m *Machine) twinOfListensOn(port uint16) { m.ListensAt(port, m.tlsPort) }
 
 // Lookup finds a node by the text of its id. It returns nil for unknown nodes and malformed ids.
+//
+// The rule is in openslots.go.
 func (m *Machine) Lookup(id string) *Peer {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Lookup(id)
@@ -689,6 +766,9 @@ func (m *Machine) Lookup(id string) *Peer {
 func (m *Machine) twinOfLookup(id string) *Peer { return m.lookup(id) }
 
 // Meet starts a handshake with the node at ip. It is no error if one is in progress (clusterStartHandshake).
+// See JOIN-1, JOIN-2.
+//
+// The rule is in handshake.go.
 func (m *Machine) Meet(now clock.Instant, ip string, port, busPort int) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Meet(now, ip, port, busPort)
@@ -714,12 +794,18 @@ func (m *Machine) twinOfMeet(now clock.Instant, ip string, port, busPort int) er
 }
 
 // Migrating is the node that a slot of ours is migrating to, or nil.
+//
+// The rule is in openslots.go.
 func (m *Machine) Migrating(s slot.Slot) *Peer { return protocol{m}.Migrating(s) }
 
 // Myself returns our own node.
+//
+// The rule is in machine.go.
 func (m *Machine) Myself() *Peer { return protocol{m}.Myself() }
 
-// Nodes returns the text of CLUSTER NODES (docs/protocol/topology.md), valid until the next input.
+// Nodes returns the text of CLUSTER NODES (docs/protocol/topology.md), valid until the next input. See NODES-1, OPEN-3.
+//
+// The rule is in nodestext.go.
 func (m *Machine) Nodes() []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Nodes()
@@ -739,6 +825,8 @@ func (m *Machine) twinOfNodes() []byte {
 }
 
 // NodesFor is Nodes with the ports for clients with or without TLS.
+//
+// The rule is in nodestext.go.
 func (m *Machine) NodesFor(secured bool) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.NodesFor(secured)
@@ -759,12 +847,18 @@ func (m *Machine) twinOfNodesFor(secured bool) []byte {
 }
 
 // OpenSlots lists the importing (<) and migrating (>) slots in the form of Valkey's RDB files.
+//
+// The rule is in openslots.go.
 func (m *Machine) OpenSlots() string { return protocol{m}.OpenSlots() }
 
 // Options returns the settings.
+//
+// The rule is in machine.go.
 func (m *Machine) Options() Options { return protocol{m}.Options() }
 
 // Overflowed reports a link that was closed because its send buffer exceeded cluster-link-sendbuf-limit.
+//
+// The rule is in link.go.
 func (m *Machine) Overflowed(now clock.Instant, id LinkID) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.Overflowed(now, id)
@@ -779,29 +873,46 @@ func (m *Machine) twinOfOverflowed(now clock.Instant, id LinkID) {
 }
 
 // Owner is the node that a slot is bound to, or nil.
+//
+// The rule is in slots.go.
 func (m *Machine) Owner(s slot.Slot) *Peer { return protocol{m}.Owner(s) }
 
 // OwnerOf returns the node that owns all of the slots, or nil.
+//
+// The rule is in takeslots.go.
 func (m *Machine) OwnerOf(slots *slot.Set) (owner *Peer) { return protocol{m}.OwnerOf(slots) }
 
 // Owns reports whether a slot is bound to this node.
+//
+// The rule is in slots.go.
 func (m *Machine) Owns(s slot.Slot) bool { return protocol{m}.Owns(s) }
 
 // Paused reports whether writes are paused because one of our replicas takes over. No pings are sent to replicas then.
+//
+// The rule is in manual.go.
 func (m *Machine) Paused() bool { return protocol{m}.Paused() }
 
 // Peer finds a node by its id, or returns nil.
+//
+// The rule is in machine.go.
 func (m *Machine) Peer(id bus.NodeID) *Peer { return protocol{m}.Peer(id) }
 
 // Peers lists all nodes, including ourselves and those in handshake. The order changes only when nodes are added or
 // removed. The slice is read-only and valid until the next input.
+//
+// The rule is in machine.go.
 func (m *Machine) Peers() []*Peer { return protocol{m}.Peers() }
 
 // PortFor is the client port that a node announces, with TLS or without.
+//
+// The rule is in machine.go.
 func (m *Machine) PortFor(p *Peer, secured bool) uint16 { return protocol{m}.PortFor(p, secured) }
 
 // Publish sends a message to all other nodes or, if shard is set, to the other nodes of our shard
 // (docs/protocol/pubsub.md, clusterPropagatePublish). The bytes must not change until the effects are carried out.
+// See PUBSUB-1, PUBSUB-2.
+//
+// The rule is in publish.go.
 func (m *Machine) Publish(channel, payload []byte, shard bool) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.Publish(channel, payload, shard)
@@ -849,6 +960,9 @@ func (m *Machine) twinOfPublish(channel, payload []byte, shard bool) {
 }
 
 // Receive processes a frame of wireBytes bytes (clusterProcessPacket). It does not keep the frame.
+// See CLAIM-6, CLAIM-11, PUBSUB-4.
+//
+// The rule is in receive.go.
 func (m *Machine) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes int) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.Receive(now, id, f, wireBytes)
@@ -918,7 +1032,9 @@ func (m *Machine) twinOfReceive(now clock.Instant, id LinkID, f *bus.Frame, wire
 	}
 }
 
-// Replicas lists the replicas of primary id.
+// Replicas lists the replicas of primary id. See NODES-2.
+//
+// The rule is in admin.go.
 func (m *Machine) Replicas(id string) ([]*Peer, error) {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Replicas(id)
@@ -938,7 +1054,9 @@ func (m *Machine) twinOfReplicas(id string) ([]*Peer, error) {
 	return p.Replicas, nil
 }
 
-// Replicate makes us a replica of node id.
+// Replicate makes us a replica of node id. See REPLICA-1, REPLICA-2, ADMIN-1.
+//
+// The rule is in admin.go.
 func (m *Machine) Replicate(now clock.Instant, id string) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Replicate(now, id)
@@ -968,7 +1086,9 @@ func (m *Machine) twinOfReplicate(now clock.Instant, id string) error {
 }
 
 // ReplicateNoOne turns a replica into an empty primary with its own shard and no slots (Valkey 9). It does nothing on a
-// primary.
+// primary. See REPLICA-5.
+//
+// The rule is in admin.go.
 func (m *Machine) ReplicateNoOne(now clock.Instant) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.ReplicateNoOne(now)
@@ -999,7 +1119,9 @@ func (m *Machine) twinOfReplicateNoOne(now clock.Instant) {
 }
 
 // Reset forgets all other nodes and all slots; a replica becomes an empty primary in a shard of its own. A hard reset
-// also assigns a new id and sets the epochs to 0 (clusterReset).
+// also assigns a new id and sets the epochs to 0 (clusterReset). See RESET-1, RESET-2.
+//
+// The rule is in admin.go.
 func (m *Machine) Reset(now clock.Instant, hard bool) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.Reset(now, hard)
@@ -1052,20 +1174,30 @@ func (m *Machine) twinOfReset(now clock.Instant, hard bool) error {
 }
 
 // ResetStats sets all message counters to 0.
+//
+// The rule is in stats.go.
 func (m *Machine) ResetStats() { protocol{m}.ResetStats() }
 
 // Secret is the internal secret that Redis nodes authenticate to each other with: the smallest of all, which they will
 // agree on, or empty. We do not generate one. A secret that no node sends any more does not count: a restarted node has
 // a new one, and we could not tell it the old one.
+//
+// The rule is in extensions.go.
 func (m *Machine) Secret() string { return protocol{m}.Secret() }
 
 // SecretFor is the secret that a node accepts: the one in its last ping, or, if it has none of its own, any.
+//
+// The rule is in extensions.go.
 func (m *Machine) SecretFor(p *Peer) string { return protocol{m}.SecretFor(p) }
 
 // Secured reports whether the bus uses TLS.
+//
+// The rule is in machine.go.
 func (m *Machine) Secured() bool { return protocol{m}.Secured() }
 
-// SetConfigEpoch sets the configEpoch of a fresh node, so that a new cluster starts without collisions.
+// SetConfigEpoch sets the configEpoch of a fresh node, so that a new cluster starts without collisions. See EPOCH-3.
+//
+// The rule is in epoch.go.
 func (m *Machine) SetConfigEpoch(now clock.Instant, epoch int64) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.SetConfigEpoch(now, epoch)
@@ -1092,7 +1224,9 @@ func (m *Machine) twinOfSetConfigEpoch(now clock.Instant, epoch int64) error {
 	return nil
 }
 
-// SetImporting marks a slot as importing from node id.
+// SetImporting marks a slot as importing from node id. See OPEN-1.
+//
+// The rule is in openslots.go.
 func (m *Machine) SetImporting(now clock.Instant, s slot.Slot, id string) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.SetImporting(now, s, id)
@@ -1110,7 +1244,9 @@ func (m *Machine) twinOfSetImporting(now clock.Instant, s slot.Slot, id string) 
 	return nil
 }
 
-// SetMigrating marks one of our slots as migrating to node id.
+// SetMigrating marks one of our slots as migrating to node id. See OPEN-1.
+//
+// The rule is in openslots.go.
 func (m *Machine) SetMigrating(now clock.Instant, s slot.Slot, id string) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.SetMigrating(now, s, id)
@@ -1129,7 +1265,9 @@ func (m *Machine) twinOfSetMigrating(now clock.Instant, s slot.Slot, id string) 
 }
 
 // SetNode binds a slot to node id, whatever its epoch, and so ends a migration. An old owner left without slots becomes
-// a replica of the new one. The new owner raises its epoch, so that all nodes accept its claim.
+// a replica of the new one. The new owner raises its epoch, so that all nodes accept its claim. See OPEN-2, REPLICA-3.
+//
+// The rule is in openslots.go.
 func (m *Machine) SetNode(now clock.Instant, s slot.Slot, id string) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.SetNode(now, s, id)
@@ -1179,6 +1317,8 @@ func (m *Machine) twinOfSetNode(now clock.Instant, s slot.Slot, id string) error
 }
 
 // SetOptions changes the settings, for CONFIG SET.
+//
+// The rule is in machine.go.
 func (m *Machine) SetOptions(o Options, now clock.Instant) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.SetOptions(o, now)
@@ -1205,7 +1345,9 @@ func (m *Machine) twinOfSetOptions(o Options, now clock.Instant) {
 	m.wantState = true
 }
 
-// SetStable clears the importing and migrating state of a slot.
+// SetStable clears the importing and migrating state of a slot. See OPEN-3.
+//
+// The rule is in openslots.go.
 func (m *Machine) SetStable(now clock.Instant, s slot.Slot) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.SetStable(now, s)
@@ -1233,17 +1375,25 @@ func (m *Machine) twinOfSetStable(now clock.Instant, s slot.Slot) error {
 
 // Settled reports whether requests for our own slots need no further check: the cluster is up, and no slot is migrating
 // or importing.
+//
+// The rule is in slots.go.
 func (m *Machine) Settled() bool { return protocol{m}.Settled() }
 
 // Size is the number of primaries with slots at the last state update (cluster_size).
+//
+// The rule is in state.go.
 func (m *Machine) Size() int { return protocol{m}.Size() }
 
 // Stats returns the message counters.
+//
+// The rule is in stats.go.
 func (m *Machine) Stats() Stats { return protocol{m}.Stats() }
 
 // TakeSlots binds slots to us whose keys we have received, at the end of an atomic migration
 // (docs/protocol/atomic-migration.md). The new epoch makes all nodes accept it. The old owner pauses writes to the
-// slots until it learns of it.
+// slots until it learns of it. See ATOMIC-1.
+//
+// The rule is in takeslots.go.
 func (m *Machine) TakeSlots(now clock.Instant, slots *slot.Set) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.TakeSlots(now, slots)
@@ -1268,7 +1418,9 @@ func (m *Machine) twinOfTakeSlots(now clock.Instant, slots *slot.Set) {
 	m.broadcastPong(toAll)
 }
 
-// Tick runs the periodic work when it is due (clusterCron, docs/protocol/failure-detection.md).
+// Tick runs the periodic work when it is due (clusterCron, docs/protocol/failure-detection.md). See ADMIN-2.
+//
+// The rule is in cron.go.
 func (m *Machine) Tick(now clock.Instant) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.Tick(now)
@@ -1305,10 +1457,14 @@ func (m *Machine) twinOfTick(now clock.Instant) {
 }
 
 // Up reports whether the cluster state is ok.
+//
+// The rule is in state.go.
 func (m *Machine) Up() bool { return protocol{m}.Up() }
 
 // VerifyData adapts the slot table of a primary to the data set it loaded: slots with keys become ours if they have no
-// owner, and importing if another node owns them (verifyClusterConfigWithData).
+// owner, and importing if another node owns them (verifyClusterConfigWithData). See CONF-6.
+//
+// The rule is in slots.go.
 func (m *Machine) VerifyData(now clock.Instant) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.VerifyData(now)
@@ -1348,8 +1504,11 @@ func (m *Machine) twinOfVerifyData(now clock.Instant) {
 // Version grows whenever CLUSTER NODES, SLOTS, SHARDS or a redirect may have changed. It ignores times, link states,
 // PFAIL and replication offsets, except that an offset becomes zero or is no longer zero: SLOTS hides replicas without
 // one.
+//
+// The rule is in machine.go.
 func (m *Machine) Version() uint64 { return protocol{m}.Version() }
 
+// The rule is in election.go.
 func (m *Machine) abandonOutdatedElection(claimed uint64) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.abandonOutdatedElection(claimed)
@@ -1366,6 +1525,7 @@ func (m *Machine) twinAbandonOutdatedElection(claimed uint64) {
 	}
 }
 
+// The rule is in handshake.go.
 func (m *Machine) acceptMeet(l *link, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.acceptMeet(l, f)
@@ -1383,10 +1543,13 @@ func (m *Machine) twinAcceptMeet(l *link, f *bus.Frame) {
 	m.learnGossip(nil, f)
 }
 
+// The rule is in membership.go.
 func (m *Machine) addPeer(p *Peer) { protocol{m}.addPeer(p) }
 
+// The rule is in link.go.
 func (m *Machine) adopt(l *link, p *Peer) { protocol{m}.adopt(l, p) }
 
+// The rule is in claims.go.
 func (m *Machine) adoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.adoptClaims(p, epoch, claimed)
@@ -1452,6 +1615,7 @@ func (m *Machine) twinAdoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 	m.concludeClaims(p, ours, taken == claimed.Len(), taken, &stray)
 }
 
+// The rule is in machine.go.
 func (m *Machine) announce() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.announce()
@@ -1493,8 +1657,10 @@ func (m *Machine) twinAnnounce() {
 	}
 }
 
+// The rule is in slots.go.
 func (m *Machine) anyReplicas() bool { return protocol{m}.anyReplicas() }
 
+// The rule is in info.go.
 func (m *Machine) appendCounters(dst []byte, direction string, counters *[bus.TypeCount]uint64) []byte {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.appendCounters(dst, direction, counters)
@@ -1524,6 +1690,7 @@ func (m *Machine) twinAppendCounters(dst []byte, direction string, counters *[bu
 	return fmt.Appendf(dst, "cluster_stats_messages_%s:%d\r\n", direction, sum)
 }
 
+// The rule is in gossip.go.
 func (m *Machine) appendGossip(f *bus.Frame, receiver *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.appendGossip(f, receiver)
@@ -1567,6 +1734,7 @@ func (m *Machine) twinAppendGossip(f *bus.Frame, receiver *Peer) {
 	}
 }
 
+// The rule is in slots.go.
 func (m *Machine) assign(
 	now clock.Instant, ranges []slot.Range, refusal string, ok func(slot.Slot) bool, change func(slot.Slot),
 ) error {
@@ -1610,6 +1778,7 @@ func (m *Machine) twinAssign(
 	return nil
 }
 
+// The rule is in membership.go.
 func (m *Machine) attach(primary, r *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.attach(primary, r)
@@ -1629,10 +1798,13 @@ func (m *Machine) twinAttach(primary, r *Peer) {
 	m.changed()
 }
 
+// The rule is in turns.go.
 func (m *Machine) awaitTurn() { protocol{m}.awaitTurn() }
 
+// The rule is in election.go.
 func (m *Machine) awaitsVotes() bool { return protocol{m}.awaitsVotes() }
 
+// The rule is in machine.go.
 func (m *Machine) begin() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.begin()
@@ -1649,6 +1821,7 @@ func (m *Machine) twinBegin() {
 	m.wantState = true
 }
 
+// The rule is in slots.go.
 func (m *Machine) bind(s slot.Slot, p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.bind(s, p)
@@ -1668,6 +1841,7 @@ func (m *Machine) twinBind(s slot.Slot, p *Peer) {
 	m.changed()
 }
 
+// The rule is in send.go.
 func (m *Machine) broadcast(f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.broadcast(f)
@@ -1682,6 +1856,7 @@ func (m *Machine) twinBroadcast(f *bus.Frame) {
 	}
 }
 
+// The rule is in send.go.
 func (m *Machine) broadcastPong(audience pongAudience) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.broadcastPong(audience)
@@ -1702,6 +1877,7 @@ func (m *Machine) twinBroadcastPong(audience pongAudience) {
 	}
 }
 
+// The rule is in epoch.go.
 func (m *Machine) bumpWithoutConsensus(why string) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.bumpWithoutConsensus(why)
@@ -1724,8 +1900,10 @@ func (m *Machine) twinBumpWithoutConsensus(why string) bool {
 	return true
 }
 
+// The rule is in machine.go.
 func (m *Machine) changed() { protocol{m}.changed() }
 
+// The rule is in manual.go.
 func (m *Machine) checkManualTimeout() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.checkManualTimeout()
@@ -1741,6 +1919,7 @@ func (m *Machine) twinCheckManualTimeout() {
 	}
 }
 
+// The rule is in cron.go.
 func (m *Machine) checkPeers() replicaCounts {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.checkPeers()
@@ -1780,6 +1959,7 @@ func (m *Machine) twinCheckPeers() replicaCounts {
 	return c
 }
 
+// The rule is in handshake.go.
 func (m *Machine) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.checkSender(l, sender, f)
@@ -1821,6 +2001,7 @@ func (m *Machine) twinCheckSender(l *link, sender *Peer, f *bus.Frame) bool {
 	return true
 }
 
+// The rule is in handshake.go.
 func (m *Machine) clearAddress(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.clearAddress(p)
@@ -1841,6 +2022,7 @@ func (m *Machine) twinClearAddress(p *Peer) {
 	m.save(false)
 }
 
+// The rule is in failure.go.
 func (m *Machine) clearFail(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.clearFail(p)
@@ -1863,6 +2045,7 @@ func (m *Machine) twinClearFail(p *Peer) {
 	m.wantState = true
 }
 
+// The rule is in slots.go.
 func (m *Machine) closeImport(s slot.Slot) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.closeImport(s)
@@ -1877,6 +2060,7 @@ func (m *Machine) twinCloseImport(s slot.Slot) {
 	}
 }
 
+// The rule is in claims.go.
 func (m *Machine) concludeClaims(p, ours *Peer, nothingElse bool, taken int, stray *slot.Set) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.concludeClaims(p, ours, nothingElse, taken, stray)
@@ -1908,12 +2092,15 @@ func (m *Machine) twinConcludeClaims(p, ours *Peer, nothingElse bool, taken int,
 	}
 }
 
+// The rule is in onesided.go.
 func (m *Machine) confirmByEnd(l *link) { protocol{m}.confirmByEnd(l) }
 
+// The rule is in onesided.go.
 func (m *Machine) confirmByFrame(l *link, sender *Peer, f *bus.Frame) {
 	protocol{m}.confirmByFrame(l, sender, f)
 }
 
+// The rule is in cron.go.
 func (m *Machine) connectPeers() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.connectPeers()
@@ -1946,6 +2133,7 @@ func (m *Machine) twinConnectPeers() {
 	}
 }
 
+// The rule is in manual.go.
 func (m *Machine) continueManual() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.continueManual()
@@ -1968,6 +2156,7 @@ func (m *Machine) twinContinueManual() {
 	}
 }
 
+// The rule is in claims.go.
 func (m *Machine) correctClaims(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.correctClaims(sender, f)
@@ -1993,6 +2182,7 @@ func (m *Machine) twinCorrectClaims(sender *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in replicamigration.go.
 func (m *Machine) count(c *replicaCounts, p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.count(c, p)
@@ -2016,6 +2206,7 @@ func (m *Machine) twinCount(c *replicaCounts, p *Peer) {
 	}
 }
 
+// The rule is in failure.go.
 func (m *Machine) countReports(p *Peer) int {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.countReports(p)
@@ -2036,6 +2227,7 @@ func (m *Machine) twinCountReports(p *Peer) int {
 	return len(p.reports)
 }
 
+// The rule is in election.go.
 func (m *Machine) dataTooOld() bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.dataTooOld()
@@ -2066,6 +2258,7 @@ func (m *Machine) twinDataTooOld() bool {
 	return age > o.ReplicaPingPeriod+o.NodeTimeout*clock.Millis(o.ReplicaValidityFactor)
 }
 
+// The rule is in failure.go.
 func (m *Machine) declareFailed(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.declareFailed(p)
@@ -2084,6 +2277,7 @@ func (m *Machine) twinDeclareFailed(p *Peer) {
 	m.broadcast(f)
 }
 
+// The rule is in election.go.
 func (m *Machine) delayForNewerReplicas() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.delayForNewerReplicas()
@@ -2100,8 +2294,10 @@ func (m *Machine) twinDelayForNewerReplicas() {
 	}
 }
 
+// The rule is in membership.go.
 func (m *Machine) detach(r *Peer) { protocol{m}.detach(r) }
 
+// The rule is in link.go.
 func (m *Machine) dial(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.dial(p)
@@ -2122,6 +2318,7 @@ func (m *Machine) twinDial(p *Peer) {
 	m.emit(Dial{l.id, p.IP, p.BusPort})
 }
 
+// The rule is in link.go.
 func (m *Machine) dialFailed(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.dialFailed(p)
@@ -2140,12 +2337,16 @@ func (m *Machine) twinDialFailed(p *Peer) {
 	}
 }
 
+// The rule is in onesided.go.
 func (m *Machine) doubt(p *Peer) { protocol{m}.doubt(p) }
 
+// The rule is in onesided.go.
 func (m *Machine) doubtLoaded() { protocol{m}.doubtLoaded() }
 
+// The rule is in link.go.
 func (m *Machine) dropLink(l *link) { protocol{m}.dropLink(l) }
 
+// The rule is in cron.go.
 func (m *Machine) dropStaleLink(p *Peer, half clock.Millis) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.dropStaleLink(p, half)
@@ -2162,12 +2363,16 @@ func (m *Machine) twinDropStaleLink(p *Peer, half clock.Millis) {
 	}
 }
 
+// The rule is in election.go.
 func (m *Machine) electionDelay() clock.Millis { return protocol{m}.electionDelay() }
 
+// The rule is in election.go.
 func (m *Machine) electionTimeout() clock.Millis { return protocol{m}.electionTimeout() }
 
+// The rule is in effects.go.
 func (m *Machine) emit(e Effect) { protocol{m}.emit(e) }
 
+// The rule is in failure.go.
 func (m *Machine) failIfMajority(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.failIfMajority(p)
@@ -2198,10 +2403,13 @@ func (m *Machine) twinFailIfMajority(p *Peer) {
 	}
 }
 
+// The rule is in turns.go.
 func (m *Machine) failedRecently(p *Peer) bool { return protocol{m}.failedRecently(p) }
 
+// The rule is in role.go.
 func (m *Machine) follow() { protocol{m}.follow() }
 
+// The rule is in shardslots.go.
 func (m *Machine) followOpenSlots(p *Peer, epoch uint64, claimed *slot.Set) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.followOpenSlots(p, epoch, claimed)
@@ -2248,6 +2456,7 @@ func (m *Machine) twinFollowOpenSlots(p *Peer, epoch uint64, claimed *slot.Set) 
 	}
 }
 
+// The rule is in claims.go.
 func (m *Machine) followPrimaryOfPrimary() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.followPrimaryOfPrimary()
@@ -2262,6 +2471,7 @@ func (m *Machine) twinFollowPrimaryOfPrimary() {
 	m.replicate(old.Primary)
 }
 
+// The rule is in claims.go.
 func (m *Machine) followsReplica() bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.followsReplica()
@@ -2275,6 +2485,7 @@ func (m *Machine) twinFollowsReplica() bool {
 	return primary != nil && primary.Primary != nil && primary.Primary != m.self && !m.defects.Has(defect.StaysWithReplaced)
 }
 
+// The rule is in admin.go.
 func (m *Machine) forget(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.forget(p)
@@ -2293,10 +2504,13 @@ func (m *Machine) twinForget(p *Peer) {
 	m.wantState = true && !m.defects.Has(defect.ForgottenCountAsUp)
 }
 
+// The rule is in onesided.go.
 func (m *Machine) handshakeTimeout() clock.Millis { return protocol{m}.handshakeTimeout() }
 
+// The rule is in link.go.
 func (m *Machine) hangUp(l *link) { protocol{m}.hangUp(l) }
 
+// The rule is in election.go.
 func (m *Machine) hasNewerData(offset, than uint64) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.hasNewerData(offset, than)
@@ -2312,6 +2526,7 @@ func (m *Machine) twinHasNewerData(offset, than uint64) bool {
 	return offset > than && !m.defects.Has(defect.RankIgnored)
 }
 
+// The rule is in failure.go.
 func (m *Machine) hastenFailures(suspected []*Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.hastenFailures(suspected)
@@ -2337,10 +2552,13 @@ func (m *Machine) twinHastenFailures(suspected []*Peer) {
 	}
 }
 
+// The rule is in debug.go.
 func (m *Machine) ignores(l *link, t bus.Type) bool { return protocol{m}.ignores(l, t) }
 
+// The rule is in shardslots.go.
 func (m *Machine) importFrom(s slot.Slot, p *Peer) { protocol{m}.importFrom(s, p) }
 
+// The rule is in election.go.
 func (m *Machine) isBest() bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.isBest()
@@ -2369,12 +2587,16 @@ func (m *Machine) twinIsBest() bool {
 	return true
 }
 
+// The rule is in turns.go.
 func (m *Machine) isFailing(p *Peer) bool { return protocol{m}.isFailing(p) }
 
+// The rule is in receive.go.
 func (m *Machine) isStale(sender *Peer, f *bus.Frame) bool { return protocol{m}.isStale(sender, f) }
 
+// The rule is in shardslots.go.
 func (m *Machine) keepsOpenSlots(p *Peer) bool { return protocol{m}.keepsOpenSlots(p) }
 
+// The rule is in handshake.go.
 func (m *Machine) learnAddress(p *Peer, l *link, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnAddress(p, l, f)
@@ -2398,6 +2620,7 @@ func (m *Machine) twinLearnAddress(p *Peer, l *link, f *bus.Frame) {
 	m.wantState = true
 }
 
+// The rule is in extensions.go.
 func (m *Machine) learnExtensions(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnExtensions(sender, f)
@@ -2450,6 +2673,7 @@ func (m *Machine) twinLearnExtensions(sender *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in gossip.go.
 func (m *Machine) learnGossip(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnGossip(sender, f)
@@ -2492,6 +2716,7 @@ func (m *Machine) twinLearnGossip(sender *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in receive.go.
 func (m *Machine) learnHeader(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnHeader(sender, f)
@@ -2533,6 +2758,7 @@ func (m *Machine) twinLearnHeader(sender *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in gossip.go.
 func (m *Machine) learnNewAddress(p *Peer, g *bus.Gossip) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnNewAddress(p, g)
@@ -2550,6 +2776,7 @@ func (m *Machine) twinLearnNewAddress(p *Peer, g *bus.Gossip) {
 	}
 }
 
+// The rule is in handshake.go.
 func (m *Machine) learnOwnIP(l *link, t bus.Type) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnOwnIP(l, t)
@@ -2573,6 +2800,7 @@ func (m *Machine) twinLearnOwnIP(l *link, t bus.Type) {
 	}
 }
 
+// The rule is in gossip.go.
 func (m *Machine) learnPeer(sender *Peer, g *bus.Gossip) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnPeer(sender, g)
@@ -2597,6 +2825,7 @@ func (m *Machine) twinLearnPeer(sender *Peer, g *bus.Gossip) {
 	m.note(PeerLearned, p, 0, "")
 }
 
+// The rule is in gossip.go.
 func (m *Machine) learnPong(p *Peer, g *bus.Gossip) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnPong(p, g)
@@ -2613,6 +2842,7 @@ func (m *Machine) twinLearnPong(p *Peer, g *bus.Gossip) {
 	}
 }
 
+// The rule is in failure.go.
 func (m *Machine) learnReport(from, about *Peer, flags bus.Flags) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnReport(from, about, flags)
@@ -2640,6 +2870,7 @@ func (m *Machine) twinLearnReport(from, about *Peer, flags bus.Flags) {
 	m.failIfMajority(about)
 }
 
+// The rule is in receive.go.
 func (m *Machine) learnRole(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnRole(sender, f)
@@ -2678,6 +2909,7 @@ func (m *Machine) twinLearnRole(sender *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in claims.go.
 func (m *Machine) learnSlots(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.learnSlots(sender, f)
@@ -2706,6 +2938,7 @@ func (m *Machine) twinLearnSlots(sender *Peer, f *bus.Frame) {
 	m.correctClaims(sender, f)
 }
 
+// The rule is in receive.go.
 func (m *Machine) learnSuccessor(old, successor *Peer, epoch uint64) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.learnSuccessor(old, successor, epoch)
@@ -2734,8 +2967,10 @@ func (m *Machine) twinLearnSuccessor(old, successor *Peer, epoch uint64) bool {
 	return true
 }
 
+// The rule is in nodestext.go.
 func (m *Machine) lineChanged(p *Peer) { protocol{m}.lineChanged(p) }
 
+// The rule is in file.go.
 func (m *Machine) lineState(p *Peer) nodesconf.State {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.lineState(p)
@@ -2761,6 +2996,7 @@ func (m *Machine) twinLineState(p *Peer) nodesconf.State {
 	return s
 }
 
+// The rule is in file.go.
 func (m *Machine) load(f *nodesconf.File) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.load(f)
@@ -2809,10 +3045,12 @@ func (m *Machine) twinLoad(f *nodesconf.File) error {
 	return errors.Join(m.loadOpen(&m.migrating, own.Migrating), m.loadOpen(&m.importing, own.Importing))
 }
 
+// The rule is in file.go.
 func (m *Machine) loadOpen(slots *openSlots, list []nodesconf.Open) error {
 	return protocol{m}.loadOpen(slots, list)
 }
 
+// The rule is in file.go.
 func (m *Machine) loadPeer(n *nodesconf.Node) error {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.loadPeer(n)
@@ -2868,8 +3106,10 @@ func (m *Machine) twinLoadPeer(n *nodesconf.Node) error {
 	return nil
 }
 
+// The rule is in file.go.
 func (m *Machine) loadPorts(n *nodesconf.Node) (port, other uint16) { return protocol{m}.loadPorts(n) }
 
+// The rule is in openslots.go.
 func (m *Machine) lookup(id string) *Peer {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.lookup(id)
@@ -2889,6 +3129,7 @@ func (m *Machine) twinLookup(id string) *Peer {
 	return m.byID.find(&known)
 }
 
+// The rule is in turns.go.
 func (m *Machine) lostToRival() bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.lostToRival()
@@ -2902,6 +3143,7 @@ func (m *Machine) twinLostToRival() bool {
 	return e.retryAt != 0 && m.now.Mono >= e.retryAt && e.votes < m.votesNeeded() && m.manual.until == 0
 }
 
+// The rule is in state.go.
 func (m *Machine) majority() int {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.majority()
@@ -2925,6 +3167,7 @@ func (m *Machine) twinMajority() int {
 	return size/2 + 1
 }
 
+// The rule is in election.go.
 func (m *Machine) mayReplacePrimary(agreed bool) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.mayReplacePrimary(agreed)
@@ -2945,6 +3188,7 @@ func (m *Machine) twinMayReplacePrimary(agreed bool) bool {
 	return agreed || primary.Failed() && !forbidden
 }
 
+// The rule is in onesided.go.
 func (m *Machine) meetAgain(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.meetAgain(p)
@@ -2965,6 +3209,7 @@ func (m *Machine) twinMeetAgain(p *Peer) {
 	}
 }
 
+// The rule is in replicamigration.go.
 func (m *Machine) migrateReplica(c replicaCounts) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.migrateReplica(c)
@@ -3009,10 +3254,13 @@ func (m *Machine) twinMigrateReplica(c replicaCounts) {
 	}
 }
 
+// The rule is in shardslots.go.
 func (m *Machine) migrateTo(s slot.Slot, p *Peer) { protocol{m}.migrateTo(s, p) }
 
+// The rule is in shardslots.go.
 func (m *Machine) moveOpenSlots(old, successor *Peer) { protocol{m}.moveOpenSlots(old, successor) }
 
+// The rule is in handshake.go.
 func (m *Machine) moveTo(p *Peer, ip string, port, plainPort, busPort uint16) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.moveTo(p, ip, port, plainPort, busPort)
@@ -3034,8 +3282,10 @@ func (m *Machine) twinMoveTo(p *Peer, ip string, port, plainPort, busPort uint16
 	}
 }
 
+// The rule is in membership.go.
 func (m *Machine) moveToShard(p *Peer, id bus.NodeID) { protocol{m}.moveToShard(p, id) }
 
+// The rule is in send.go.
 func (m *Machine) newFrame(t bus.Type) *bus.Frame {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.newFrame(t)
@@ -3081,18 +3331,23 @@ func (m *Machine) twinNewFrame(t bus.Type) *bus.Frame {
 	return f
 }
 
+// The rule is in membership.go.
 func (m *Machine) newID() bus.NodeID { return protocol{m}.newID() }
 
+// The rule is in link.go.
 func (m *Machine) newLink() *link { return protocol{m}.newLink() }
 
+// The rule is in peer.go.
 func (m *Machine) newPeer(id bus.NodeID, flags bus.Flags) *Peer {
 	return protocol{m}.newPeer(id, flags)
 }
 
+// The rule is in log.go.
 func (m *Machine) note(kind NoteKind, p *Peer, epoch uint64, detail string) {
 	protocol{m}.note(kind, p, epoch, detail)
 }
 
+// The rule is in manual.go.
 func (m *Machine) noteFrozenOffset(offset uint64) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.noteFrozenOffset(offset)
@@ -3110,8 +3365,10 @@ func (m *Machine) twinNoteFrozenOffset(offset uint64) {
 	}
 }
 
+// The rule is in turns.go.
 func (m *Machine) noteRival(sender *Peer, f *bus.Frame) { protocol{m}.noteRival(sender, f) }
 
+// The rule is in slots.go.
 func (m *Machine) noteSlotsGone() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.noteSlotsGone()
@@ -3142,6 +3399,7 @@ func (m *Machine) twinNoteSlotsGone() {
 	}
 }
 
+// The rule is in openslots.go.
 func (m *Machine) open(slots *openSlots, s slot.Slot, id string) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.open(slots, s, id)
@@ -3160,8 +3418,10 @@ func (m *Machine) twinOpen(slots *openSlots, s slot.Slot, id string) {
 	m.slotSet()
 }
 
+// The rule is in voting.go.
 func (m *Machine) outdated(f *bus.Frame) (s slot.Slot, found bool) { return protocol{m}.outdated(f) }
 
+// The rule is in cron.go.
 func (m *Machine) pingOldest() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.pingOldest()
@@ -3186,6 +3446,7 @@ func (m *Machine) twinPingOldest() {
 	}
 }
 
+// The rule is in receive.go.
 func (m *Machine) pongReceived(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.pongReceived(p)
@@ -3207,8 +3468,10 @@ func (m *Machine) twinPongReceived(p *Peer) {
 	}
 }
 
+// The rule is in turns.go.
 func (m *Machine) primariesFirst() int { return protocol{m}.primariesFirst() }
 
+// The rule is in election.go.
 func (m *Machine) rank() int {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.rank()
@@ -3227,8 +3490,10 @@ func (m *Machine) twinRank() int {
 	return rank
 }
 
+// The rule is in send.go.
 func (m *Machine) reachable(p *Peer) bool { return protocol{m}.reachable(p) }
 
+// The rule is in failure.go.
 func (m *Machine) receiveFail(f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receiveFail(f)
@@ -3246,6 +3511,7 @@ func (m *Machine) twinReceiveFail(f *bus.Frame) {
 	}
 }
 
+// The rule is in manual.go.
 func (m *Machine) receiveManualStart(l *link, sender *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receiveManualStart(l, sender)
@@ -3271,6 +3537,7 @@ func (m *Machine) twinReceiveManualStart(l *link, sender *Peer) {
 	m.sendPing(l, bus.TypePing)
 }
 
+// The rule is in receive.go.
 func (m *Machine) receiveOwn(l *link, t bus.Type) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receiveOwn(l, t)
@@ -3290,6 +3557,7 @@ func (m *Machine) twinReceiveOwn(l *link, t bus.Type) {
 	}
 }
 
+// The rule is in receive.go.
 func (m *Machine) receivePing(l *link, sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receivePing(l, sender, f)
@@ -3340,6 +3608,7 @@ func (m *Machine) twinReceivePing(l *link, sender *Peer, f *bus.Frame) {
 	m.learnExtensions(sender, f)
 }
 
+// The rule is in claims.go.
 func (m *Machine) receiveUpdate(f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receiveUpdate(f)
@@ -3368,6 +3637,7 @@ func (m *Machine) twinReceiveUpdate(f *bus.Frame) {
 	m.adoptClaims(p, u.ConfigEpoch, &u.Slots)
 }
 
+// The rule is in election.go.
 func (m *Machine) receiveVote(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receiveVote(sender, f)
@@ -3383,6 +3653,7 @@ func (m *Machine) twinReceiveVote(sender *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in voting.go.
 func (m *Machine) receiveVoteRequest(sender *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.receiveVoteRequest(sender, f)
@@ -3420,6 +3691,7 @@ func (m *Machine) twinReceiveVoteRequest(sender *Peer, f *bus.Frame) {
 	m.sendTo(sender, m.newFrame(bus.TypeAuthAck))
 }
 
+// The rule is in file.go.
 func (m *Machine) record(p *Peer) nodesconf.Node {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.record(p)
@@ -3447,8 +3719,10 @@ func (m *Machine) twinRecord(p *Peer) nodesconf.Node {
 	return n
 }
 
+// The rule is in election.go.
 func (m *Machine) refuseElection(why string) { protocol{m}.refuseElection(why) }
 
+// The rule is in voting.go.
 func (m *Machine) refuseVote(sender *Peer, f *bus.Frame) string {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.refuseVote(sender, f)
@@ -3464,21 +3738,21 @@ func (m *Machine) twinRefuseVote(sender *Peer, f *bus.Frame) string {
 	}
 	primary := sender.Primary
 	switch {
-	case f.CurrentEpoch < m.currentEpoch && !m.defects.Has(defect.VoteInOldEpoch):
+	case f.CurrentEpoch < m.currentEpoch && !m.defects.Has(defect.VoteInOldEpoch): // VOTE-2
 		return "its epoch is over"
-	case m.lastVoteEpoch == m.currentEpoch && !m.defects.Has(defect.VoteTwice):
+	case m.lastVoteEpoch == m.currentEpoch && !m.defects.Has(defect.VoteTwice): // VOTE-2
 		return "already voted in this epoch"
-	case sender.IsPrimary():
+	case sender.IsPrimary(): // VOTE-3
 		return "it is a primary"
-	case primary == nil:
+	case primary == nil: // VOTE-3
 		return "its primary is unknown"
-	case !primary.Failed() && !f.Message.Has(bus.ForceAck) && !m.defects.Has(defect.VoteAgainstLiving):
+	case !primary.Failed() && !f.Message.Has(bus.ForceAck) && !m.defects.Has(defect.VoteAgainstLiving): // VOTE-3
 		return "its primary is up"
 	case m.defects.Has(defect.VotesOnlyForMostData) &&
 		slices.ContainsFunc(primary.Replicas, func(p *Peer) bool { return p.Offset > f.Offset }):
 		return "another replica has more data"
-	case f.Message.Has(bus.ForceAck):
-	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime && !m.defects.Has(defect.VoteTwice) && !m.defects.Has(defect.VoteAgain):
+	case f.Message.Has(bus.ForceAck): // VOTE-8
+	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime && !m.defects.Has(defect.VoteTwice) && !m.defects.Has(defect.VoteAgain): // VOTE-4
 		return "voted about this primary not long ago"
 	case m.now.Mono-sender.votedAt < interval && m.defects.Has(defect.VoteTimeByReplica):
 		return "voted for it not long ago"
@@ -3486,6 +3760,7 @@ func (m *Machine) twinRefuseVote(sender *Peer, f *bus.Frame) string {
 	return ""
 }
 
+// The rule is in membership.go.
 func (m *Machine) removePeer(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.removePeer(p)
@@ -3523,8 +3798,10 @@ func (m *Machine) twinRemovePeer(p *Peer) {
 	m.changed()
 }
 
+// The rule is in membership.go.
 func (m *Machine) rename(p *Peer, id bus.NodeID) { protocol{m}.rename(p, id) }
 
+// The rule is in role.go.
 func (m *Machine) replicate(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.replicate(p)
@@ -3557,6 +3834,7 @@ func (m *Machine) twinReplicate(p *Peer) {
 	m.broadcastPong(toAll)
 }
 
+// The rule is in election.go.
 func (m *Machine) requestVotes() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.requestVotes()
@@ -3578,6 +3856,7 @@ func (m *Machine) twinRequestVotes() {
 	}
 }
 
+// The rule is in manual.go.
 func (m *Machine) resetManual() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.resetManual()
@@ -3598,6 +3877,7 @@ func (m *Machine) twinResetManual() {
 	}
 }
 
+// The rule is in epoch.go.
 func (m *Machine) resolveCollision(sender *Peer, epoch uint64) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.resolveCollision(sender, epoch)
@@ -3623,6 +3903,7 @@ func (m *Machine) twinResolveCollision(sender *Peer, epoch uint64) {
 	m.save(true)
 }
 
+// The rule is in turns.go.
 func (m *Machine) retryElection() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.retryElection()
@@ -3638,6 +3919,7 @@ func (m *Machine) twinRetryElection() {
 	m.election.retries = retries
 }
 
+// The rule is in election.go.
 func (m *Machine) runForPrimary() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.runForPrimary()
@@ -3689,8 +3971,10 @@ func (m *Machine) twinRunForPrimary() {
 	}
 }
 
+// The rule is in machine.go.
 func (m *Machine) save(sync bool) { protocol{m}.save(sync) }
 
+// The rule is in election.go.
 func (m *Machine) scheduleElection() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.scheduleElection()
@@ -3725,6 +4009,7 @@ func (m *Machine) twinScheduleElection() {
 	}
 }
 
+// The rule is in send.go.
 func (m *Machine) send(l *link, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.send(l, f)
@@ -3743,6 +4028,7 @@ func (m *Machine) twinSend(l *link, f *bus.Frame) {
 	}
 }
 
+// The rule is in send.go.
 func (m *Machine) sendPing(l *link, t bus.Type) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.sendPing(l, t)
@@ -3761,6 +4047,7 @@ func (m *Machine) twinSendPing(l *link, t bus.Type) {
 	m.send(l, f)
 }
 
+// The rule is in send.go.
 func (m *Machine) sendTo(p *Peer, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.sendTo(p, f)
@@ -3775,6 +4062,7 @@ func (m *Machine) twinSendTo(p *Peer, f *bus.Frame) {
 	}
 }
 
+// The rule is in claims.go.
 func (m *Machine) sendUpdate(to, owner *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.sendUpdate(to, owner)
@@ -3796,6 +4084,7 @@ func (m *Machine) twinSendUpdate(to, owner *Peer) {
 	m.note(UpdateSent, to, owner.ConfigEpoch, owner.title())
 }
 
+// The rule is in election.go.
 func (m *Machine) sendVoteRequest() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.sendVoteRequest()
@@ -3815,6 +4104,7 @@ func (m *Machine) twinSendVoteRequest() {
 	m.broadcast(f)
 }
 
+// The rule is in replicamigration.go.
 func (m *Machine) servesSlots(p *Peer) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.servesSlots(p)
@@ -3827,6 +4117,7 @@ func (m *Machine) twinServesSlots(p *Peer) bool {
 	return p.slotCount > 0 || m.defects.Has(defect.SparesToEmpty)
 }
 
+// The rule is in role.go.
 func (m *Machine) setAsPrimary(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.setAsPrimary(p)
@@ -3851,8 +4142,10 @@ func (m *Machine) twinSetAsPrimary(p *Peer) {
 	m.wantState = true
 }
 
+// The rule is in epoch.go.
 func (m *Machine) setConfigEpoch(epoch uint64, why string) { protocol{m}.setConfigEpoch(epoch, why) }
 
+// The rule is in extensions.go.
 func (m *Machine) setExtensions(l *link, f *bus.Frame) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.setExtensions(l, f)
@@ -3884,6 +4177,7 @@ func (m *Machine) twinSetExtensions(l *link, f *bus.Frame) {
 	}
 }
 
+// The rule is in failure.go.
 func (m *Machine) setFailed(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.setFailed(p)
@@ -3907,20 +4201,26 @@ func (m *Machine) twinSetFailed(p *Peer) {
 	m.wantFailover = m.wantFailover || p == m.self.Primary
 }
 
+// The rule is in membership.go.
 func (m *Machine) setFlags(p *Peer, set, clear bus.Flags) { protocol{m}.setFlags(p, set, clear) }
 
+// The rule is in link.go.
 func (m *Machine) setPingSent(p *Peer, wall, mono clock.Millis) {
 	protocol{m}.setPingSent(p, wall, mono)
 }
 
+// The rule is in link.go.
 func (m *Machine) setPongReceived(p *Peer, wall, mono clock.Millis) {
 	protocol{m}.setPongReceived(p, wall, mono)
 }
 
+// The rule is in membership.go.
 func (m *Machine) setShardID(p *Peer, id bus.NodeID) { protocol{m}.setShardID(p, id) }
 
+// The rule is in slots.go.
 func (m *Machine) shardSlots() slot.Set { return protocol{m}.shardSlots() }
 
+// The rule is in nodestext.go.
 func (m *Machine) shownState(p *Peer) nodesconf.State {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.shownState(p)
@@ -3933,8 +4233,10 @@ func (m *Machine) twinShownState(p *Peer) nodesconf.State {
 	return m.distortShown(m.lineState(p))
 }
 
+// The rule is in openslots.go.
 func (m *Machine) slotSet() { protocol{m}.slotSet() }
 
+// The rule is in handshake.go.
 func (m *Machine) startHandshake(ip string, port, busPort uint16, flags bus.Flags) *Peer {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.startHandshake(ip, port, busPort, flags)
@@ -3963,8 +4265,10 @@ func (m *Machine) twinStartHandshake(ip string, port, busPort uint16, flags bus.
 	return p
 }
 
+// The rule is in state.go.
 func (m *Machine) state() string { return protocol{m}.state() }
 
+// The rule is in role.go.
 func (m *Machine) stopReplicating() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.stopReplicating()
@@ -3979,6 +4283,7 @@ func (m *Machine) twinStopReplicating() {
 	m.emit(Promoted{})
 }
 
+// The rule is in state.go.
 func (m *Machine) survey() string {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.survey()
@@ -4014,6 +4319,7 @@ func (m *Machine) twinSurvey() string {
 	return ""
 }
 
+// The rule is in failure.go.
 func (m *Machine) suspect(p *Peer) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.suspect(p)
@@ -4043,6 +4349,7 @@ func (m *Machine) twinSuspect(p *Peer) bool {
 	return true
 }
 
+// The rule is in role.go.
 func (m *Machine) takeOver() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.takeOver()
@@ -4071,8 +4378,10 @@ func (m *Machine) twinTakeOver() {
 	}
 }
 
+// The rule is in turns.go.
 func (m *Machine) turn() clock.Millis { return protocol{m}.turn() }
 
+// The rule is in slots.go.
 func (m *Machine) unbind(s slot.Slot) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.unbind(s)
@@ -4096,6 +4405,7 @@ func (m *Machine) twinUnbind(s slot.Slot) {
 	m.changed()
 }
 
+// The rule is in slots.go.
 func (m *Machine) unbindAll(p *Peer) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.unbindAll(p)
@@ -4111,8 +4421,10 @@ func (m *Machine) twinUnbindAll(p *Peer) {
 	}
 }
 
+// The rule is in claims.go.
 func (m *Machine) unclaimed(s slot.Slot) bool { return protocol{m}.unclaimed(s) }
 
+// The rule is in nodestext.go.
 func (m *Machine) updateNodesText() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.updateNodesText()
@@ -4140,6 +4452,7 @@ func (m *Machine) twinUpdateNodesText() {
 	t.text, t.spare, t.stale = append(next, t.text[done:]...), t.text, false
 }
 
+// The rule is in state.go.
 func (m *Machine) updateState() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.updateState()
@@ -4174,6 +4487,7 @@ func (m *Machine) twinUpdateState() {
 	m.note(StateChanged, nil, 0, m.state())
 }
 
+// The rule is in election.go.
 func (m *Machine) votesNeeded() int {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.votesNeeded()
@@ -4189,6 +4503,7 @@ func (m *Machine) twinVotesNeeded() int {
 	return m.majority()
 }
 
+// The rule is in replicamigration.go.
 func (m *Machine) wantsReplicas(p *Peer) bool {
 	if m.defects == (defect.Set{}) {
 		return protocol{m}.wantsReplicas(p)
@@ -4201,6 +4516,7 @@ func (m *Machine) twinWantsReplicas(p *Peer) bool {
 	return !p.IsReplica() && !m.promoted[p] && (!p.Failed() || m.defects.Has(defect.SparesToFailed)) && (p.Flags.Has(bus.FlagMigrateTo) || m.defects.Has(defect.SparesMigrateToAnyPrimary))
 }
 
+// The rule is in replicamigration.go.
 func (m *Machine) watchOrphan(p *Peer, working int) {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.watchOrphan(p, working)
@@ -4219,6 +4535,7 @@ func (m *Machine) twinWatchOrphan(p *Peer, working int) {
 	}
 }
 
+// The rule is in election.go.
 func (m *Machine) winElection() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.winElection()
@@ -4239,6 +4556,7 @@ func (m *Machine) twinWinElection() {
 	m.takeOver()
 }
 
+// The rule is in nodestext.go.
 func (m *Machine) writeNodesText() {
 	if m.defects == (defect.Set{}) {
 		protocol{m}.writeNodesText()

@@ -4,8 +4,8 @@
 //
 // A Machine is pure. Time and frames are arguments, random numbers come from Config.Rand, and actions are returned as
 // Effects. It has no goroutines, no locks and no sockets, and the same inputs always give the same outputs. Comments
-// cite the chapters of the protocol ("docs/protocol/claims.md") and, in parentheses, the function of Redis that does
-// the same.
+// cite the chapters of the protocol ("docs/protocol/claims.md"), its requirements (`clusterspec explain VOTE-2` prints
+// one) and, in parentheses, the function of Redis that does the same.
 //
 // # The driver's duties
 //

@@ -50,7 +50,7 @@ type election struct {
 }
 
 // runForPrimary starts our election or continues it. It runs in every cron and after relevant events
-// (clusterHandleSlaveFailover).
+// (clusterHandleSlaveFailover). See ELECT-2, ELECT-4.
 func (m protocol) runForPrimary() {
 	e := &m.election
 	agreed := m.manual.until != 0 && m.manual.ready
@@ -97,6 +97,7 @@ func (m protocol) electionTimeout() clock.Millis {
 }
 
 // mayReplacePrimary reports whether our primary has slots, and has failed or agreed to a manual failover.
+// See ELECT-1, ELECT-6.
 func (m protocol) mayReplacePrimary(agreed bool) bool {
 	primary := m.self.Primary
 	if m.self.IsPrimary() || primary == nil || primary.slotCount == 0 {
@@ -106,7 +107,7 @@ func (m protocol) mayReplacePrimary(agreed bool) bool {
 }
 
 // dataTooOld reports whether the link to our primary was down for too long before the primary failed. The node timeout
-// is subtracted, as that is the time it takes to notice the failure.
+// is subtracted, as that is the time it takes to notice the failure. See ELECT-7, ELECT-8.
 func (m protocol) dataTooOld() bool {
 	o := &m.options
 	if o.ReplicaValidityFactor == 0 {
@@ -128,7 +129,7 @@ func (m protocol) refuseElection(why string) {
 }
 
 // scheduleElection sets the time of the vote request: now for a manual failover, otherwise later the more replicas have
-// newer data. The other replicas get our offset, so that they can compute their rank.
+// newer data. The other replicas get our offset, so that they can compute their rank. See ELECT-9.
 func (m protocol) scheduleElection() {
 	e := election{scheduledAt: m.now.Mono}
 	switch {
@@ -157,7 +158,7 @@ func (m protocol) delayForNewerReplicas() {
 }
 
 // rank counts the other replicas of our primary with newer data, except those that never take over
-// (clusterGetSlaveRank).
+// (clusterGetSlaveRank). See ELECT-5, ELECT-10.
 func (m protocol) rank() int {
 	rank, offset := 0, m.data.ReplicationOffset()
 	for _, p := range m.self.Primary.Replicas {
@@ -197,7 +198,7 @@ func (m protocol) awaitsVotes() bool {
 	return m.election.requested && m.now.Mono-m.election.scheduledAt <= votesUnderWay
 }
 
-// requestVotes begins a new epoch and requests votes for it (clusterRequestFailoverAuth).
+// requestVotes begins a new epoch and requests votes for it (clusterRequestFailoverAuth). See VOTE-7.
 func (m protocol) requestVotes() {
 	m.currentEpoch++
 	m.election.epoch = m.currentEpoch
@@ -207,7 +208,7 @@ func (m protocol) requestVotes() {
 	m.save(true)
 }
 
-// sendVoteRequest asks all nodes; those without a vote ignore it.
+// sendVoteRequest asks all nodes; those without a vote ignore it. See ELECT-4, ELECT-11.
 func (m protocol) sendVoteRequest() {
 	f := m.newFrame(bus.TypeAuthRequest)
 	if m.manual.until != 0 || m.isBest() {
@@ -216,7 +217,7 @@ func (m protocol) sendVoteRequest() {
 	m.broadcast(f)
 }
 
-// receiveVote counts a vote if the sender may vote and means the current election.
+// receiveVote counts a vote if the sender may vote and means the current election. See ELECT-2.
 func (m protocol) receiveVote(sender *Peer, f *bus.Frame) {
 	if m.election.requested && sender.votes() && f.CurrentEpoch >= m.election.epoch {
 		m.election.votes++
@@ -225,7 +226,7 @@ func (m protocol) receiveVote(sender *Peer, f *bus.Frame) {
 }
 
 // abandonOutdatedElection ends an election that can no longer be won because a primary has claimed its epoch or a later
-// one. The next election may start at once.
+// one. The next election may start at once. See ELECT-14.
 func (m protocol) abandonOutdatedElection(claimed uint64) {
 	if m.election.requested && claimed >= m.election.epoch {
 		m.note(ElectionReset, nil, m.election.epoch, fmt.Sprintf("a primary claims epoch %d", claimed))
@@ -238,6 +239,7 @@ func (m protocol) votesNeeded() int {
 	return m.majority()
 }
 
+// See ELECT-3.
 func (m protocol) winElection() {
 	e := m.election
 	m.note(ElectionWon, nil, e.epoch, fmt.Sprintf("%d votes", e.votes))

@@ -17,7 +17,7 @@ func (m protocol) setConfigEpoch(epoch uint64, why string) {
 }
 
 // resolveCollision takes a new epoch if another primary has the same one as we and our id is the smaller one
-// (clusterHandleConfigEpochCollision).
+// (clusterHandleConfigEpochCollision). See EPOCH-2.
 func (m protocol) resolveCollision(sender *Peer, epoch uint64) {
 	if !m.self.IsPrimary() || !sender.IsPrimary() || epoch != m.self.ConfigEpoch || sender.ConfigEpoch != epoch {
 		return
@@ -46,13 +46,13 @@ func (m protocol) bumpWithoutConsensus(why string) bool {
 	return true
 }
 
-// BumpEpoch raises our configEpoch above all others, unless it is the highest already, and returns it.
+// BumpEpoch raises our configEpoch above all others, unless it is the highest already, and returns it. See EPOCH-4.
 func (m protocol) BumpEpoch() (epoch uint64, bumped bool) {
 	bumped = m.bumpWithoutConsensus("requested")
 	return m.self.ConfigEpoch, bumped
 }
 
-// SetConfigEpoch sets the configEpoch of a fresh node, so that a new cluster starts without collisions.
+// SetConfigEpoch sets the configEpoch of a fresh node, so that a new cluster starts without collisions. See EPOCH-3.
 func (m protocol) SetConfigEpoch(now clock.Instant, epoch int64) error {
 	m.now = now
 	switch {

@@ -10,7 +10,7 @@ import (
 
 // setExtensions adds the ping extensions of Redis 7.2: hostname and nodename if set, forgotten nodes, and the shard id
 // (writePingExt). A node before 7.0 drops a frame with any extension, so the last two wait until the receiver has shown
-// that it reads them. Names cannot wait: Redis 7.0 reads them without showing it.
+// that it reads them. Names cannot wait: Redis 7.0 reads them without showing it. See FRAME-10.
 func (m protocol) setExtensions(l *link, f *bus.Frame) {
 	f.Ext.Present = true
 	f.Ext.Hostname, f.Ext.HasHostname = m.self.Hostname, m.self.Hostname != ""
@@ -27,7 +27,7 @@ func (m protocol) setExtensions(l *link, f *bus.Frame) {
 }
 
 // learnExtensions applies the extensions of a known sender. A missing name clears the name we have
-// (clusterProcessPingExtensions).
+// (clusterProcessPingExtensions). See ADDRESS-2, ADDRESS-4, CONF-10.
 func (m protocol) learnExtensions(sender *Peer, f *bus.Frame) {
 	hostname, nodename, zone := plainText(f.Ext.Hostname), plainText(f.Ext.Nodename), plainText(f.Ext.Zone)
 	client := f.Ext.Client

@@ -24,7 +24,7 @@ type failureReport struct {
 	at   clock.Millis // last repetition
 }
 
-// learnReport adds the failure report of a primary, or removes that of a node in any role.
+// learnReport adds the failure report of a primary, or removes that of a node in any role. See SUSPECT-3.
 func (m protocol) learnReport(from, about *Peer, flags bus.Flags) {
 	if flags&downFlags == 0 {
 		about.removeReport(from)
@@ -63,6 +63,7 @@ func (m protocol) countReports(p *Peer) int {
 }
 
 // suspect sets PFAIL on a node whose reply is overdue by the node timeout. It reports whether the flag is new.
+// See SUSPECT-1.
 func (m protocol) suspect(p *Peer) bool {
 	silence := min(m.now.Mono-p.pingSentAt, m.now.Mono-p.dataReceivedAt)
 	if silence <= m.options.NodeTimeout || p.down() {
@@ -97,7 +98,7 @@ func (m protocol) hastenFailures(suspected []*Peer) {
 
 // failIfMajority turns PFAIL into FAIL if a majority of the primaries with slots agrees, and broadcasts it
 // (markNodeAsFailingIfNeeded). Other nodes do so as well, though their own opinion does not count. In Redis, that of a
-// primary without slots does, so a minority can be enough.
+// primary without slots does, so a minority can be enough. See FAIL-1, FAIL-2, FAIL-4, SUSPECT-2.
 func (m protocol) failIfMajority(p *Peer) {
 	if !p.Suspected() || p.Failed() {
 		return
@@ -128,7 +129,7 @@ func (m protocol) declareFailed(p *Peer) {
 	m.broadcast(f)
 }
 
-// receiveFail sets FAIL on the node that a known sender names.
+// receiveFail sets FAIL on the node that a known sender names. See FAIL-3.
 func (m protocol) receiveFail(f *bus.Frame) {
 	if p := m.byID.find(&f.Failed); p != nil && p != m.self && !p.Failed() {
 		m.setFailed(p)
@@ -145,7 +146,7 @@ func (m protocol) setFailed(p *Peer) {
 }
 
 // clearFail clears FAIL from a node that replies again, unless a replica may be about to take its slots over
-// (clearNodeFailureIfNeeded).
+// (clearNodeFailureIfNeeded). See FAIL-5.
 func (m protocol) clearFail(p *Peer) {
 	owner := p.votes()
 	if owner && m.now.Mono-p.failedAt <= clearFailAfter*m.options.NodeTimeout {

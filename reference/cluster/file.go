@@ -11,7 +11,7 @@ import (
 // Saving and loading nodes.conf (docs/protocol/nodes-conf.md).
 
 // AppendFile appends the content of nodes.conf. It writes line by line for speed: while a large cluster forms, almost
-// every frame leads to a save.
+// every frame leads to a save. See CONF-2.
 func (m protocol) AppendFile(dst []byte) []byte {
 	for _, p := range m.peers {
 		if p.InHandshake() {
@@ -59,7 +59,7 @@ func (m protocol) lineState(p *Peer) nodesconf.State {
 	return s
 }
 
-// load restores the state from nodes.conf (clusterLoadConfig).
+// load restores the state from nodes.conf (clusterLoadConfig). See CONF-1.
 func (m protocol) load(f *nodesconf.File) error {
 	for i := range f.Nodes {
 		if err := m.loadPeer(&f.Nodes[i]); err != nil {
@@ -132,7 +132,7 @@ func (m protocol) loadPeer(n *nodesconf.Node) error {
 }
 
 // loadPorts returns the client ports of a line, that of the bus's kind (TLS or plain) first. The file may have been
-// written while tls-cluster had the other value.
+// written while tls-cluster had the other value. See CONF-9.
 func (m protocol) loadPorts(n *nodesconf.Node) (port, other uint16) {
 	plain, secured := n.Port, n.TLSPort
 	if n.HasTCPPort || m.options.TLS && !n.HasTLSPort {

@@ -26,7 +26,7 @@ const (
 )
 
 // appendGossip adds entries for some random nodes and for all nodes in PFAIL, so that failure reports spread fast
-// (docs/protocol/failure-detection.md). The receiver gets no entry about itself.
+// (docs/protocol/failure-detection.md). The receiver gets no entry about itself. See SUSPECT-3.
 func (m protocol) appendGossip(f *bus.Frame, receiver *Peer) {
 	m.pings++
 	fresh := len(m.peers) - 2 // without ourselves and the receiver
@@ -56,7 +56,7 @@ func (m protocol) appendGossip(f *bus.Frame, receiver *Peer) {
 	}
 }
 
-// isGossipable reports whether gossip may name a node: its id and address must be known.
+// isGossipable reports whether gossip may name a node: its id and address must be known. See JOIN-6.
 func isGossipable(p *Peer) bool { return p.Flags&(bus.FlagHandshake|bus.FlagNoAddr) == 0 }
 
 func gossipOf(p *Peer) bus.Gossip {
@@ -69,7 +69,7 @@ func gossipOf(p *Peer) bus.Gossip {
 func seconds(t clock.Millis) uint32 { return uint32(t / 1000) }
 
 // learnGossip applies a gossip section. With a nil sender, an unknown node, it adds no nodes and no failure reports. As
-// in Redis 7.4, one malformed id invalidates the whole section.
+// in Redis 7.4, one malformed id invalidates the whole section. See JOIN-4.
 func (m protocol) learnGossip(sender *Peer, f *bus.Frame) {
 	m.gossiped = m.gossiped[:0]
 	for i := range f.Gossip {

@@ -14,6 +14,7 @@ import (
 // real id.
 
 // Meet starts a handshake with the node at ip. It is no error if one is in progress (clusterStartHandshake).
+// See JOIN-1, JOIN-2.
 func (m protocol) Meet(now clock.Instant, ip string, port, busPort int) error {
 	m.now = now
 	addr, err := netip.ParseAddr(ip)
@@ -57,7 +58,7 @@ func (m protocol) startHandshake(ip string, port, busPort uint16, flags bus.Flag
 }
 
 // acceptMeet starts our side of a handshake after MEET from an unknown node. Its gossip may update known nodes but adds
-// none, as the sender is not known yet.
+// none, as the sender is not known yet. See JOIN-3, FRAME-4.
 func (m protocol) acceptMeet(l *link, f *bus.Frame) {
 	if ip := senderIP(l, f); ip != "" {
 		if p := m.startHandshake(ip, f.Port, f.BusPort, 0); p != nil {
@@ -99,6 +100,7 @@ func (m protocol) checkSender(l *link, sender *Peer, f *bus.Frame) bool {
 
 // clearAddress marks p as NOADDR because another node replies at its address. It stays so until p contacts us or is
 // forgotten. Such a node is neither pinged nor gossiped about, so no majority would ever declare it failed.
+// See ID-2, FAIL-6.
 func (m protocol) clearAddress(p *Peer) {
 	m.note(AddressLost, p, 0, "")
 	m.setFlags(p, bus.FlagNoAddr, 0)
@@ -112,7 +114,7 @@ func (m protocol) clearAddress(p *Peer) {
 }
 
 // learnAddress takes a known node's address from a frame (nodeUpdateAddressIfNeeded). Frames on our outbound link are
-// ignored: we dialled that address.
+// ignored: we dialled that address. See ID-3.
 func (m protocol) learnAddress(p *Peer, l *link, f *bus.Frame) {
 	ip := senderIP(l, f)
 	if l == p.outbound || ip == "" {

@@ -6,7 +6,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/bus"
 )
 
-// AppendInfo appends the text of CLUSTER INFO (docs/protocol/topology.md).
+// AppendInfo appends the text of CLUSTER INFO (docs/protocol/topology.md). See INFO-1, INFO-2.
 func (m protocol) AppendInfo(dst []byte) []byte {
 	var assigned, suspected, failed int
 	var nodes, voters [2]int // in PFAIL and in FAIL

@@ -82,7 +82,7 @@ func (m protocol) Overflowed(now clock.Instant, id LinkID) {
 	m.Closed(now, id)
 }
 
-// Links lists the links to known nodes: for each peer the outbound link, then the inbound one.
+// Links lists the links to known nodes: for each peer the outbound link, then the inbound one. See LINKS-1.
 func (m protocol) Links() []LinkInfo {
 	var infos []LinkInfo
 	for _, p := range m.peers {

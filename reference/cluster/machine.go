@@ -134,7 +134,7 @@ func (m protocol) ListensAt(port, tlsPort uint16) {
 	m.save(false)
 }
 
-// announce updates our own entry from the options.
+// announce updates our own entry from the options. See ADDRESS-1, ADDRESS-5.
 func (m protocol) announce() {
 	p, o := m.self, &m.options
 	if o.AnnounceIP != "" {

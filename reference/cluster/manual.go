@@ -49,7 +49,7 @@ func (f FailoverMode) String() string {
 }
 
 // Failover starts to replace our primary by this replica. It returns at once; the failover continues in this and later
-// turns.
+// turns. See HANDOVER-2.
 func (m protocol) Failover(now clock.Instant, mode FailoverMode) error {
 	m.now = now
 	primary := m.self.Primary
@@ -91,6 +91,7 @@ func (m protocol) Failover(now clock.Instant, mode FailoverMode) error {
 func (m protocol) Paused() bool { return m.self.IsPrimary() && m.manual.until != 0 }
 
 // receiveManualStart pauses our writes for one of our replicas, and sends it our offset at once on the same link.
+// See HANDOVER-4.
 func (m protocol) receiveManualStart(l *link, sender *Peer) {
 	if sender.Primary != m.self {
 		return
@@ -102,7 +103,7 @@ func (m protocol) receiveManualStart(l *link, sender *Peer) {
 	m.sendPing(l, bus.TypePing)
 }
 
-// noteFrozenOffset stores the first offset that our primary sends with its writes paused.
+// noteFrozenOffset stores the first offset that our primary sends with its writes paused. See HANDOVER-5.
 func (m protocol) noteFrozenOffset(offset uint64) {
 	if m.manual.until != 0 && !m.manual.offsetKnown {
 		m.manual.offset, m.manual.offsetKnown = offset, true
@@ -110,6 +111,7 @@ func (m protocol) noteFrozenOffset(offset uint64) {
 }
 
 // continueManual starts the election once we have reached the primary's offset (clusterHandleManualFailover).
+// See HANDOVER-1.
 func (m protocol) continueManual() {
 	complete := m.manual.offset == m.data.ReplicationOffset()
 	if m.manual.offsetKnown && !m.manual.ready && complete {
@@ -124,7 +126,7 @@ func (m protocol) continueManual() {
 	}
 }
 
-// checkManualTimeout ends a manual failover that takes too long (manualFailoverCheckTimeout).
+// checkManualTimeout ends a manual failover that takes too long (manualFailoverCheckTimeout). See HANDOVER-3.
 func (m protocol) checkManualTimeout() {
 	if m.manual.until != 0 && m.manual.until < m.now.Mono {
 		m.note(ManualTimedOut, nil, 0, "")

@@ -8,7 +8,7 @@ import (
 
 // The tables of nodes and replicas. All changes go through these functions.
 
-// newID creates a random id: 40 hexadecimal digits.
+// newID creates a random id: 40 hexadecimal digits. See ID-1.
 func (m protocol) newID() bus.NodeID {
 	const digits = "0123456789abcdef"
 	var id bus.NodeID
@@ -94,7 +94,7 @@ func (m protocol) detach(r *Peer) {
 }
 
 // setShardID sets the shard id of a node and its replicas: 7.2 does not load a nodes.conf in which they differ
-// (updateShardId). It does not recurse, as two nodes can briefly be each other's replica.
+// (updateShardId). It does not recurse, as two nodes can briefly be each other's replica. See SHARDS-2.
 func (m protocol) setShardID(p *Peer, id bus.NodeID) {
 	m.moveToShard(p, id)
 	for _, r := range p.Replicas {

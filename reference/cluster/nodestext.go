@@ -32,7 +32,7 @@ func (m protocol) lineChanged(p *Peer) {
 	}
 }
 
-// Nodes returns the text of CLUSTER NODES (docs/protocol/topology.md), valid until the next input.
+// Nodes returns the text of CLUSTER NODES (docs/protocol/topology.md), valid until the next input. See NODES-1, OPEN-3.
 func (m protocol) Nodes() []byte {
 	switch t := &m.nodesText; {
 	case t.lines == nil || t.version != m.version:

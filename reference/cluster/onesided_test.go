@@ -28,7 +28,8 @@ func TestOneSidedHandshake(t *testing.T) {
 				}
 				s.pass(timeout + 1000)
 				s.check(len(s.Noted(cluster.HandshakeTimedOut)) > 0, "the handshake has not timed out")
-				if s.machine(deaf).Ignore(-1); restarts {
+				s.machine(deaf).Ignore(-1)
+				if restarts {
 					s.Nodes[1-deaf].Start()
 				}
 				s.within(3*timeout, "an acquaintance", func() bool { return s.seen(deaf, 1-deaf) != nil })
@@ -71,7 +72,8 @@ func TestSeededNodeMeetsAgain(t *testing.T) {
 			l.m.Connected(now, l.out[idB], "10.0.0.1")
 			l.m.Receive(now, l.out[idB], l.from(idB, bus.TypePong), 3000)
 		})
-		if l.pass(2 * cfg.Options.NodeTimeout); l.m.Stats().Sent[bus.TypeMeet] > 0 != seeded {
+		l.pass(2 * cfg.Options.NodeTimeout)
+		if l.m.Stats().Sent[bus.TypeMeet] > 0 != seeded {
 			t.Errorf("with seeds: %v; MEET was sent %d times", seeded, l.m.Stats().Sent[bus.TypeMeet])
 		}
 	}

@@ -116,7 +116,7 @@ func (m protocol) CheckSlotChange(s slot.Slot, change SlotChange, id string) err
 	return nil
 }
 
-// SetMigrating marks one of our slots as migrating to node id.
+// SetMigrating marks one of our slots as migrating to node id. See OPEN-1.
 func (m protocol) SetMigrating(now clock.Instant, s slot.Slot, id string) error {
 	m.now = now
 	if err := m.CheckSlotChange(s, SlotMigrates, id); err != nil {
@@ -126,7 +126,7 @@ func (m protocol) SetMigrating(now clock.Instant, s slot.Slot, id string) error 
 	return nil
 }
 
-// SetImporting marks a slot as importing from node id.
+// SetImporting marks a slot as importing from node id. See OPEN-1.
 func (m protocol) SetImporting(now clock.Instant, s slot.Slot, id string) error {
 	m.now = now
 	if err := m.CheckSlotChange(s, SlotImports, id); err != nil {
@@ -141,7 +141,7 @@ func (m protocol) open(slots *openSlots, s slot.Slot, id string) {
 	m.slotSet()
 }
 
-// SetStable clears the importing and migrating state of a slot.
+// SetStable clears the importing and migrating state of a slot. See OPEN-3.
 func (m protocol) SetStable(now clock.Instant, s slot.Slot) error {
 	m.now = now
 	if err := m.CheckSetSlot(); err != nil {
@@ -154,7 +154,7 @@ func (m protocol) SetStable(now clock.Instant, s slot.Slot) error {
 }
 
 // SetNode binds a slot to node id, whatever its epoch, and so ends a migration. An old owner left without slots becomes
-// a replica of the new one. The new owner raises its epoch, so that all nodes accept its claim.
+// a replica of the new one. The new owner raises its epoch, so that all nodes accept its claim. See OPEN-2, REPLICA-3.
 func (m protocol) SetNode(now clock.Instant, s slot.Slot, id string) error {
 	m.now = now
 	if err := m.CheckSlotChange(s, SlotOwned, id); err != nil {

@@ -6,6 +6,7 @@ import (
 
 // Publish sends a message to all other nodes or, if shard is set, to the other nodes of our shard
 // (docs/protocol/pubsub.md, clusterPropagatePublish). The bytes must not change until the effects are carried out.
+// See PUBSUB-1, PUBSUB-2.
 func (m protocol) Publish(channel, payload []byte, shard bool) {
 	t := bus.TypePublish
 	if shard {

@@ -8,6 +8,7 @@ import (
 )
 
 // Receive processes a frame of wireBytes bytes (clusterProcessPacket). It does not keep the frame.
+// See CLAIM-6, CLAIM-11, PUBSUB-4.
 func (m protocol) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes int) {
 	m.now = now
 	m.stats.received(f.Type, wireBytes)
@@ -60,7 +61,7 @@ func (m protocol) Receive(now clock.Instant, id LinkID, f *bus.Frame, wireBytes 
 func (m protocol) Dropped(t bus.Type, wireBytes int) { m.stats.received(t, wireBytes) }
 
 // receivePing processes a ping, pong or meet in the order of docs/protocol/bus.md. The pong is sent before the rest is
-// processed, so it has our previous state.
+// processed, so it has our previous state. See FRAME-1, FRAME-8.
 func (m protocol) receivePing(l *link, sender *Peer, f *bus.Frame) {
 	l.extensible = f.Ext.Present
 	if sender != nil {
@@ -112,6 +113,7 @@ func (m protocol) receiveOwn(l *link, t bus.Type) {
 }
 
 // learnHeader applies the header fields that all message types have (docs/protocol/bus.md, step 2).
+// See EPOCH-1, PING-2.
 func (m protocol) learnHeader(sender *Peer, f *bus.Frame) {
 	sender.dataReceivedAt = m.now.Mono
 	m.currentEpoch = max(m.currentEpoch, f.CurrentEpoch)
@@ -156,6 +158,7 @@ func (m protocol) pongReceived(p *Peer) {
 // isStale reports whether a newer frame of the same sender has arrived before this one, on the other link. A replica's
 // frame from before its promotion would unbind the slots that it has just taken over. Such a frame names a primary of
 // the same shard with an older epoch (Redis 7.4, clusterProcessPacket: "Ignore stale message"; 7.0 processes it).
+// See FRAME-5.
 func (m protocol) isStale(sender *Peer, f *bus.Frame) bool {
 	primary := m.byID.find(&f.Primary)
 	return primary != nil && sender.IsPrimary() && sender.slotCount > 0 && primary.ShardID == sender.ShardID &&
@@ -163,6 +166,7 @@ func (m protocol) isStale(sender *Peer, f *bus.Frame) bool {
 }
 
 // learnRole updates whether the sender is a primary, or whose replica it is (docs/protocol/bus.md, step 7).
+// See FRAME-6, CLAIM-4.
 func (m protocol) learnRole(sender *Peer, f *bus.Frame) {
 	if f.Primary.IsZero() {
 		m.setAsPrimary(sender)

@@ -46,6 +46,7 @@ func (m protocol) servesSlots(p *Peer) bool {
 
 // migrateReplica makes us a replica of an orphaned primary if we are the one to move: the replica with the smallest id
 // among those of the primaries with the most replicas, so that all nodes choose the same (clusterHandleSlaveMigration).
+// See REPLICA-4, REPLICA-6.
 func (m protocol) migrateReplica(c replicaCounts) {
 	primary := m.self.Primary
 	allowed := m.options.AllowReplicaMigration

@@ -23,7 +23,7 @@ func (m protocol) setAsPrimary(p *Peer) {
 }
 
 // replicate makes us a replica of p (clusterSetMaster), and tells all nodes. A running election is cancelled, as it was
-// for another primary.
+// for another primary. See ELECT-16, ELECT-12, ELECT-13.
 func (m protocol) replicate(p *Peer) {
 	if m.self.IsPrimary() && !m.keepsOpenSlots(p) {
 		m.migrating, m.importing = nil, nil
@@ -54,7 +54,7 @@ func (m protocol) follow() {
 }
 
 // takeOver binds all slots of our primary to us (clusterFailoverReplaceYourMaster). Our configEpoch must be high enough
-// already for other nodes to accept it.
+// already for other nodes to accept it. See WRITES-1.
 func (m protocol) takeOver() {
 	old := m.self.Primary
 	m.stopReplicating()

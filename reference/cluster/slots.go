@@ -93,7 +93,7 @@ func (m protocol) noteSlotsGone() {
 }
 
 // AddSlots binds slots without an owner to us: CLUSTER ADDSLOTS (ranges of one slot) and ADDSLOTSRANGE. It changes all
-// of them or none. As in Redis, replicas may do it too.
+// of them or none. As in Redis, replicas may do it too. See ASSIGN-1, ASSIGN-2.
 func (m protocol) AddSlots(now clock.Instant, ranges []slot.Range) error {
 	free := func(s slot.Slot) bool {
 		return m.owner[s] == nil
@@ -105,7 +105,7 @@ func (m protocol) AddSlots(now clock.Instant, ranges []slot.Range) error {
 }
 
 // DelSlots unbinds slots, whoever owns them: CLUSTER DELSLOTS and DELSLOTSRANGE. It changes all of them or none, and
-// only in our own table.
+// only in our own table. See ASSIGN-1, ASSIGN-2.
 func (m protocol) DelSlots(now clock.Instant, ranges []slot.Range) error {
 	bound := func(s slot.Slot) bool { return m.owner[s] != nil }
 	return m.assign(now, ranges, "Slot %d is already unassigned", bound, func(s slot.Slot) {
@@ -150,7 +150,7 @@ func (m protocol) assign(
 	return nil
 }
 
-// FlushSlots unbinds all our slots.
+// FlushSlots unbinds all our slots. See ASSIGN-3.
 func (m protocol) FlushSlots(now clock.Instant) error {
 	m.now = now
 	if m.data.Keys() != 0 {
@@ -163,7 +163,7 @@ func (m protocol) FlushSlots(now clock.Instant) error {
 }
 
 // VerifyData adapts the slot table of a primary to the data set it loaded: slots with keys become ours if they have no
-// owner, and importing if another node owns them (verifyClusterConfigWithData).
+// owner, and importing if another node owns them (verifyClusterConfigWithData). See CONF-6.
 func (m protocol) VerifyData(now clock.Instant) {
 	m.now = now
 	if m.self.IsReplica() {

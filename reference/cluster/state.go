@@ -33,7 +33,7 @@ func (m protocol) majority() int {
 	return size/2 + 1
 }
 
-// updateState computes the state of the cluster (clusterUpdateState).
+// updateState computes the state of the cluster (clusterUpdateState). See STATE-1, STATE-2, JOIN-5.
 func (m protocol) updateState() {
 	m.wantState = false
 	if m.startedAt == never {
@@ -60,7 +60,7 @@ func (m protocol) updateState() {
 }
 
 // survey counts the primaries with slots. It returns why the cluster is down, or an empty text: a majority of them must
-// be reachable, and all slots must have a working owner, if that is required.
+// be reachable, and all slots must have a working owner, if that is required. See DOWN-1, DOWN-2.
 func (m protocol) survey() string {
 	m.size = 0
 	reachable, covered := 0, 0

@@ -7,7 +7,7 @@ import (
 
 // TakeSlots binds slots to us whose keys we have received, at the end of an atomic migration
 // (docs/protocol/atomic-migration.md). The new epoch makes all nodes accept it. The old owner pauses writes to the
-// slots until it learns of it.
+// slots until it learns of it. See ATOMIC-1.
 func (m protocol) TakeSlots(now clock.Instant, slots *slot.Set) {
 	m.now = now
 	m.bumpWithoutConsensus("slots taken over by an atomic migration")

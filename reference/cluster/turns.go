@@ -43,7 +43,7 @@ func (m protocol) failedRecently(p *Peer) bool {
 }
 
 // awaitTurn puts our election off while other shards go first. The wait begins anew whenever their number changes, so
-// it only runs out if one of them does not get on.
+// it only runs out if one of them does not get on. See ELECT-15.
 func (m protocol) awaitTurn() {
 	e := &m.election
 	if ahead := m.primariesFirst(); ahead != e.ahead {

@@ -14,7 +14,7 @@ import (
 const voteInterval = 2
 
 // receiveVoteRequest votes for the requesting replica or refuses (clusterSendFailoverAuthIfNeeded). The vote is on disk
-// before it is sent: after a restart we must not vote again in this epoch.
+// before it is sent: after a restart we must not vote again in this epoch. See VOTE-1, VOTE-6, VOTE-9.
 func (m protocol) receiveVoteRequest(sender *Peer, f *bus.Frame) {
 	if !m.self.votes() {
 		return
@@ -47,24 +47,24 @@ func (m protocol) refuseVote(sender *Peer, f *bus.Frame) string {
 	interval := voteInterval * m.options.NodeTimeout
 	primary := sender.Primary
 	switch {
-	case f.CurrentEpoch < m.currentEpoch:
+	case f.CurrentEpoch < m.currentEpoch: // VOTE-2
 		return "its epoch is over"
-	case m.lastVoteEpoch == m.currentEpoch:
+	case m.lastVoteEpoch == m.currentEpoch: // VOTE-2
 		return "already voted in this epoch"
-	case sender.IsPrimary():
+	case sender.IsPrimary(): // VOTE-3
 		return "it is a primary"
-	case primary == nil:
+	case primary == nil: // VOTE-3
 		return "its primary is unknown"
-	case !primary.Failed() && !f.Message.Has(bus.ForceAck):
+	case !primary.Failed() && !f.Message.Has(bus.ForceAck): // VOTE-3
 		return "its primary is up"
-	case f.Message.Has(bus.ForceAck):
-	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime:
+	case f.Message.Has(bus.ForceAck): // VOTE-8
+	case m.now.Mono-primary.votedAt < interval && primary.votedFor != sender && !m.options.VotesAnytime: // VOTE-4
 		return "voted about this primary not long ago"
 	}
 	return ""
 }
 
-// outdated returns the first slot in the request whose owner has a higher configEpoch.
+// outdated returns the first slot in the request whose owner has a higher configEpoch. See VOTE-5.
 func (m protocol) outdated(f *bus.Frame) (s slot.Slot, found bool) {
 	for s := range f.Slots.All() {
 		if !m.unclaimed(s) && m.owner[s].ConfigEpoch > f.ConfigEpoch {

@@ -283,7 +283,8 @@ func TestPongsFromGossip(t *testing.T) {
 	for p.PingSent == 0 {
 		l.pass(100)
 	}
-	if l.pass(2000); news(at(l.now).Wall/1000*1000, bus.FlagReplica) {
+	l.pass(2000)
+	if news(at(l.now).Wall/1000*1000, bus.FlagReplica) {
 		t.Error("a pong to others is taken for the answer to our ping")
 	}
 }

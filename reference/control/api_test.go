@@ -106,7 +106,8 @@ func TestInvalidRequests(t *testing.T) {
 		})
 	}
 	var all []operation
-	if c.must(http.MethodGet, "/operations", "", &all); len(all) > 0 {
+	c.must(http.MethodGet, "/operations", "", &all)
+	if len(all) > 0 {
 		t.Errorf("operations were begun: %+v", all)
 	}
 	if after := cluster[0].Must("CLUSTER SLOTS"); after != before {

@@ -182,7 +182,8 @@ func (o *options) config(version string) (server.Config, error) {
 		}
 	}
 	config.Log = slog.New(slog.NewTextHandler(os.Stderr, nil))
-	if config.Defect = work.Defect(o.defect); o.defect != "" && !slices.Contains(defects(), o.defect) {
+	config.Defect = work.Defect(o.defect)
+	if o.defect != "" && !slices.Contains(defects(), o.defect) {
 		return config, fmt.Errorf("unknown defect %q; the defects are %s", o.defect, strings.Join(defects(), ", "))
 	}
 	if err := o.readPeers(&config); err != nil {

@@ -60,14 +60,16 @@ func TestAddAndRemoveControllers(t *testing.T) {
 	for _, header := range [][2]string{{"Host", "elsewhere.example"}, {"Origin", "http://elsewhere.example"}} {
 		request, _ := http.NewRequest("POST", "http://"+third.raftAddress()+"/raft", nil)
 		request.Header.Set("Controller-From", "9")
-		if request.Header.Set(header[0], header[1]); header[0] == "Host" {
+		request.Header.Set(header[0], header[1])
+		if header[0] == "Host" {
 			request.Host = header[1]
 		}
 		response, err := (&http.Transport{}).RoundTrip(request)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if response.Body.Close(); response.StatusCode != http.StatusForbidden {
+		response.Body.Close()
+		if response.StatusCode != http.StatusForbidden {
 			t.Errorf("the Raft port answers %s to a request with %q", response.Status, header)
 		}
 	}

@@ -39,7 +39,8 @@ func (check Check) Ctl(connect Connect) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			if c.out = cmd.OutOrStdout(); c.json {
+			c.out = cmd.OutOrStdout()
+			if c.json {
 				c.out = io.Discard
 			}
 			read := c.readToken

@@ -121,7 +121,8 @@ func (c *client) finish(ctx, wanted context.Context, cause error) error {
 			if err := c.call(ctx, http.MethodGet, "/operations/"+op.ID, nil, &op); err != nil {
 				return err
 			}
-			if c.show(op); op.State == "cancelled" {
+			c.show(op)
+			if op.State == "cancelled" {
 				return fmt.Errorf("interrupted: %w", failure(op))
 			}
 			return failure(op)

@@ -52,7 +52,8 @@ func TestFormFromEmptyNodes(t *testing.T) {
 			t.Errorf("a replica is in the zone of its primary: %+v", members)
 		}
 	}
-	if c.must("GET", "/operations", "", &all); len(all) != 1 {
+	c.must("GET", "/operations", "", &all)
+	if len(all) != 1 {
 		t.Errorf("%d operations were begun", len(all))
 	}
 }

@@ -18,7 +18,8 @@ func TestReleasedJournalOpens(t *testing.T) {
 	t.Parallel()
 	c := openReleased(t, "released-journal.db.gz", "released-answers.json", "op-5067")
 	var members []struct{ ID string }
-	if c.must(http.MethodGet, "/controllers", "", &members); len(members) != 1 {
+	c.must(http.MethodGet, "/controllers", "", &members)
+	if len(members) != 1 {
 		t.Errorf("the controllers are %v", members)
 	}
 }
@@ -56,11 +57,13 @@ func openReleased(t *testing.T, journal, answersFile, cancelled string) *control
 	c.must(http.MethodPost, "/operations/"+cancelled+"/cancel", "", nil) // it has applied the old entries then
 	for path, want := range answers {
 		var answer json.RawMessage
-		if c.must(http.MethodGet, path, "", &answer); answer[0] == '{' {
+		c.must(http.MethodGet, path, "", &answer)
+		if answer[0] == '{' {
 			answer = json.RawMessage("[" + string(answer) + "]")
 		}
 		var got []map[string]any
-		if check(json.Unmarshal(answer, &got)); len(got) < len(want) {
+		check(json.Unmarshal(answer, &got))
+		if len(got) < len(want) {
 			t.Fatalf("%s has %d entries, and had %d", path, len(got), len(want))
 		}
 		for i := range want {

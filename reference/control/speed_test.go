@@ -128,7 +128,8 @@ func (c *clients) work(ctx context.Context, client *redis.ClusterClient, number 
 		noted, key := context.WithValue(ctx, redirections{}, one), fmt.Sprintf("bench:%d:%d", number, i%5000)
 		began := time.Now()
 		err := client.Set(noted, key, i, 0).Err()
-		if one.took = time.Since(began); err == nil {
+		one.took = time.Since(began)
+		if err == nil {
 			c.mu.Lock()
 			c.done = append(c.done, *one)
 			c.mu.Unlock()

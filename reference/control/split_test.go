@@ -60,7 +60,8 @@ func againstLongPipelines(b *testing.B, slots, keys int, delay time.Duration) {
 	ctx, stop := context.WithCancel(b.Context())
 	defer stop()
 	go readSlots(ctx, here, reads, func(refused bool) {
-		if counts[turn.Load()].all.Add(1); refused {
+		counts[turn.Load()].all.Add(1)
+		if refused {
 			counts[turn.Load()].refused.Add(1)
 		}
 	})
@@ -106,7 +107,8 @@ func fillSlots(b *testing.B, node *oracle.Server, slots, keys int) (some [][]str
 		}
 		var pairs []any
 		for i := range keys {
-			if pairs = append(pairs, fmt.Sprint(tag, i), strings.Repeat("v", 32)); i%(keys/10) == 0 {
+			pairs = append(pairs, fmt.Sprint(tag, i), strings.Repeat("v", 32))
+			if i%(keys/10) == 0 {
 				some[at] = append(some[at], fmt.Sprint(tag, i))
 			}
 		}

@@ -79,9 +79,27 @@ func Parse(list string) (Set, error) {
 		}
 		i := slices.IndexFunc(table[:], func(known Info) bool { return known.Name == name })
 		if i < 0 {
-			return Set{}, fmt.Errorf("unknown defect %q: known are %s", name, strings.Join(Names(), ", "))
+			return Set{}, fmt.Errorf("unknown defect %q: the nearest are %s; reports/published/defects.md lists all",
+				name, strings.Join(nearest(name), ", "))
 		}
 		chosen = append(chosen, Defect(i))
 	}
 	return Of(chosen...), nil
+}
+
+// nearest returns the three names that share most with the beginning and the end of a misspelt one.
+func nearest(misspelt string) []string {
+	shared := func(name string) int {
+		shorter, head, tail := min(len(name), len(misspelt)), 0, 0
+		for head < shorter && name[head] == misspelt[head] {
+			head++
+		}
+		for head+tail < shorter && name[len(name)-1-tail] == misspelt[len(misspelt)-1-tail] {
+			tail++
+		}
+		return head + tail
+	}
+	names := Names()
+	slices.SortStableFunc(names, func(a, b string) int { return shared(b) - shared(a) })
+	return names[:3]
 }

@@ -37,7 +37,9 @@ func TestParse(t *testing.T) {
 	if empty, err := Parse(""); err != nil || empty != (Set{}) {
 		t.Errorf("Parse of nothing: %v, %v", empty, err)
 	}
-	if _, err := Parse("no-such-defect"); err == nil || !strings.Contains(err.Error(), "known are") {
-		t.Errorf("Parse of an unknown name: %v", err)
+	for _, misspelt := range []string{"sibling-stay", "ibling-stays", "sibling_stays"} {
+		if _, err := Parse(misspelt); err == nil || !strings.Contains(err.Error(), "nearest are sibling-stays,") {
+			t.Errorf("Parse of %s: %v", misspelt, err)
+		}
 	}
 }

@@ -205,7 +205,8 @@ func TestRemovedStaysOut(t *testing.T) {
 	}
 	w.look(t, w.nodes[1])
 	clear(w.nodes[1].known)
-	if w.look(t, w.nodes[1]); len(w.nodes[1].known) > 0 {
+	w.look(t, w.nodes[1])
+	if len(w.nodes[1].known) > 0 {
 		t.Error("the node has joined again")
 	}
 }

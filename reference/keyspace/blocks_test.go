@@ -91,7 +91,8 @@ func TestMemory(t *testing.T) {
 	snapshot := db.Snapshot(func(k []byte, v Value) {
 		var i int
 		fmt.Sscanf(string(k), "key:%d", &i)
-		if seen++; string(v.Str) != value(i) {
+		seen++
+		if string(v.Str) != value(i) {
 			t.Fatalf("the snapshot has %q for %s", v.Str, k)
 		}
 	})

@@ -214,7 +214,8 @@ func TestHashAgainstMap(t *testing.T) {
 				if got := h.Set([]byte(field), []byte(value)); got == there {
 					t.Fatalf("Set(%q) = %v", field, got)
 				}
-				if model[field] = value; !there {
+				model[field] = value
+				if !there {
 					order = append(order, field)
 				}
 			}

@@ -34,16 +34,19 @@ func changeAny(r *rand.Rand, o Object) {
 			o.RemoveEqual(name, 0)
 		}
 	case *Set:
-		if o.Add(name); r.IntN(2) == 0 && o.Len() > 1 {
+		o.Add(name)
+		if r.IntN(2) == 0 && o.Len() > 1 {
 			o.Remove(o.At(r.IntN(o.Len())))
 		}
 	case *Hash:
-		if o.Set(name, fmt.Append(nil, r.IntN(100))); r.IntN(2) == 0 && o.Len() > 1 {
+		o.Set(name, fmt.Append(nil, r.IntN(100)))
+		if r.IntN(2) == 0 && o.Len() > 1 {
 			field, _ := o.At(r.IntN(o.Len()))
 			o.Delete(field)
 		}
 	case *ZSet:
-		if o.Set(name, float64(r.IntN(100))); r.IntN(2) == 0 && o.Len() > 1 {
+		o.Set(name, float64(r.IntN(100)))
+		if r.IntN(2) == 0 && o.Len() > 1 {
 			member, _ := o.At(r.IntN(o.Len()))
 			o.Remove(member)
 		}
@@ -189,7 +192,8 @@ func TestRenewedSetIsRead(t *testing.T) {
 	for i := range 1990 {
 		s.Remove(fmt.Append(nil, i))
 	}
-	if s.Renew(); s.Encoding() != "intset" || !s.Has([]byte("1995")) {
+	s.Renew()
+	if s.Encoding() != "intset" || !s.Has([]byte("1995")) {
 		t.Errorf("it is a %s after all but %d members were removed", s.Encoding(), s.Len())
 	}
 	s.Add([]byte("text"))

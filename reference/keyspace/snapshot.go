@@ -55,7 +55,8 @@ func (db *DB) SnapshotOf(slots *slot.Set, v Visitor) *Snapshot {
 	for n := range slots.All() {
 		s.keys += db.LenSlot(n)
 	}
-	if s.left = s.keys; s.keys > 0 {
+	s.left = s.keys
+	if s.keys > 0 {
 		db.snapshots = append(db.snapshots, s)
 	}
 	return s

@@ -103,7 +103,8 @@ func (s *Stream) Delete(id StreamID) (deleted bool) {
 	s.each(id, id, false, func(n *streamNode, e streamEntry) bool {
 		deleted = true
 		s.n--
-		if n.kill(e); n.live == 0 {
+		n.kill(e)
+		if n.live == 0 {
 			i := slices.Index(s.nodes, n)
 			s.forget(n)
 			s.nodes = slices.Delete(s.nodes, i, i+1)

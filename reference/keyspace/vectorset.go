@@ -181,7 +181,8 @@ func (s *VectorSet) SetAttribute(name, attribute []byte) bool {
 	if e.attribute != nil {
 		s.attributes--
 	}
-	if e.attribute = nil; attribute != nil {
+	e.attribute = nil
+	if attribute != nil {
 		e.attribute = clone(attribute)
 		s.attributes++
 	}

@@ -12,6 +12,8 @@ import (
 )
 
 // Acked returns the keys that the target has. Unless Copy is set, they have to be deleted.
+//
+// The rule is in job.go.
 func (j *Job) Acked() [][]byte {
 	if j.Defects == (defect.Set{}) {
 		return job{j}.Acked()
@@ -28,10 +30,14 @@ func (j *Job) twinOfAcked() [][]byte {
 }
 
 // Addr returns host:port, the key of the connection cache.
+//
+// The rule is in job.go.
 func (j *Job) Addr() string { return job{j}.Addr() }
 
 // Append appends the next requests to dst, in total about so many bytes. So the target can restore the first keys while
-// the next ones are being read. now is the wall clock.
+// the next ones are being read. now is the wall clock. See MIGRATE-1.
+//
+// The rule is in job.go.
 func (j *Job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 	if j.Defects == (defect.Set{}) {
 		return job{j}.Append(dst, now, bytes)
@@ -77,19 +83,29 @@ func (j *Job) twinOfAppend(dst []byte, now clock.Millis, bytes int) []byte {
 }
 
 // Begin starts an attempt on a connection with this selected database; -1: unknown.
+//
+// The rule is in job.go.
 func (j *Job) Begin(selected int) { job{j}.Begin(selected) }
 
-// Done reports whether all requests were sent and have a reply.
+// Done reports whether all requests were sent and have a reply. See MIGRATE-6.
+//
+// The rule is in job.go.
 func (j *Job) Done() bool { return job{j}.Done() }
 
 // Fail ends the Job with a connection error. Acknowledged keys stay acknowledged.
+//
+// The rule is in job.go.
 func (j *Job) Fail(f Failure) { job{j}.Fail(f) }
 
 // Outcome returns the reply for the client. An error from the target takes precedence over a connection error.
+//
+// The rule is in job.go.
 func (j *Job) Outcome() (text string, ok bool) { return job{j}.Outcome() }
 
 // Receive processes replies at the start of data, and returns their length n. done reports that all replies were read.
-// Replies of other types, or without a request, are errors: close the connection.
+// Replies of other types, or without a request, are errors: close the connection. See MIGRATE-7.
+//
+// The rule is in job.go.
 func (j *Job) Receive(data []byte) (n int, done bool, err error) {
 	if j.Defects == (defect.Set{}) {
 		return job{j}.Receive(data)
@@ -123,10 +139,14 @@ func (j *Job) twinOfReceive(data []byte) (n int, done bool, err error) {
 }
 
 // Retry reports whether to try again on a new connection after a disconnection, but not a timeout: only once, and only
-// before the first reply to a RESTORE.
+// before the first reply to a RESTORE. See MIGRATE-5.
+//
+// The rule is in job.go.
 func (j *Job) Retry() bool { return job{j}.Retry() }
 
 // Selected returns the selected database of the connection; -1: unknown.
+//
+// The rule is in job.go.
 func (j *Job) Selected() int {
 	if j.Defects == (defect.Set{}) {
 		return job{j}.Selected()
@@ -146,10 +166,14 @@ func (j *Job) twinOfSelected() int {
 }
 
 // Unsent reports whether there is more to send.
+//
+// The rule is in job.go.
 func (j *Job) Unsent() bool { return job{j}.Unsent() }
 
+// The rule is in job.go.
 func (j *Job) appendPreamble(b []byte) []byte { return job{j}.appendPreamble(b) }
 
+// The rule is in job.go.
 func (j *Job) appendRestore(b, key, payload []byte, expireAt, now clock.Millis) []byte {
 	if j.Defects == (defect.Set{}) {
 		return job{j}.appendRestore(b, key, payload, expireAt, now)
@@ -185,6 +209,7 @@ func (j *Job) twinAppendRestore(b, key, payload []byte, expireAt, now clock.Mill
 	return w.Buf
 }
 
+// The rule is in job.go.
 func (j *Job) reply(line []byte) {
 	if j.Defects == (defect.Set{}) {
 		job{j}.reply(line)
@@ -210,6 +235,8 @@ func (j *Job) twinReply(line []byte) {
 	}
 }
 
+// The rule is in job.go.
 func (j *Job) swap(a, b int) { job{j}.swap(a, b) }
 
+// The rule is in job.go.
 func (j *Job) tryOther() { job{j}.tryOther() }

@@ -89,7 +89,7 @@ func (j job) Begin(selected int) {
 }
 
 // Append appends the next requests to dst, in total about so many bytes. So the target can restore the first keys while
-// the next ones are being read. now is the wall clock.
+// the next ones are being read. now is the wall clock. See MIGRATE-1.
 func (j job) Append(dst []byte, now clock.Millis, bytes int) []byte {
 	if !j.begun {
 		j.begun = true
@@ -162,7 +162,7 @@ func (j job) appendRestore(b, key, payload []byte, expireAt, now clock.Millis) [
 }
 
 // Receive processes replies at the start of data, and returns their length n. done reports that all replies were read.
-// Replies of other types, or without a request, are errors: close the connection.
+// Replies of other types, or without a request, are errors: close the connection. See MIGRATE-7.
 func (j job) Receive(data []byte) (n int, done bool, err error) {
 	for n < len(data) && !j.Done() {
 		line, used := resp.ReplyLine(data[n:])
@@ -195,7 +195,7 @@ func (j job) tryOther() {
 	j.sent, j.next, j.read = j.acked, j.acked, j.preamble+j.acked
 }
 
-// reply processes a reply. If AUTH or SELECT has failed, the replies to RESTORE do not count.
+// reply processes a reply. If AUTH or SELECT has failed, the replies to RESTORE do not count. See MIGRATE-2, MIGRATE-3.
 func (j job) reply(line []byte) {
 	key := j.read - j.preamble
 	j.read++
@@ -211,11 +211,11 @@ func (j job) reply(line []byte) {
 	}
 }
 
-// Done reports whether all requests were sent and have a reply.
+// Done reports whether all requests were sent and have a reply. See MIGRATE-6.
 func (j job) Done() bool { return !j.Unsent() && j.read == j.preamble+j.sent }
 
 // Retry reports whether to try again on a new connection after a disconnection, but not a timeout: only once, and only
-// before the first reply to a RESTORE.
+// before the first reply to a RESTORE. See MIGRATE-5.
 func (j job) Retry() bool { return j.attempts < 2 && j.read <= j.preamble && !j.refused }
 
 // Fail ends the Job with a connection error. Acknowledged keys stay acknowledged.

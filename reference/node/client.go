@@ -127,7 +127,8 @@ func (n *Node) executeOne(c *Conn, r *command.Request) (used int) {
 	s := c.Session
 	if n.clientMemory.limit > 0 {
 		n.countClient(c)
-		if n.evictClients(); c.gone() {
+		n.evictClients()
+		if c.gone() {
 			return 0
 		}
 	}

@@ -279,7 +279,8 @@ func TestUnreadRepliesMemory(t *testing.T) {
 	if string(got) != strings.Repeat(one, times) {
 		t.Error("the replies are not what was asked for, in order")
 	}
-	if l.send(c, "PING\r\n"); l.take(c) != "+PONG\r\n" {
+	l.send(c, "PING\r\n")
+	if l.take(c) != "+PONG\r\n" {
 		t.Error("it does not go on")
 	}
 }

@@ -2,7 +2,6 @@ package node
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/replication"
 )
 
@@ -20,8 +19,9 @@ func (c *cron) start(now clock.Instant) {
 	c.next, c.pingedAt, c.lastFollower = now.Mono+cronMillis, now.Mono, now.Mono
 }
 
-func (c *cron) tick(n *Node) {
-	now := n.now.Mono
+// See SLOTS-4.
+func (n core) runCron() {
+	c, now := &n.cron, n.now.Mono
 	if now < c.next {
 		return
 	}
@@ -30,12 +30,8 @@ func (c *cron) tick(n *Node) {
 		return
 	}
 	period := 1000 * n.options.Millis("repl-ping-replica-period")
-	if n.engine.Defects.Has(defect.ReplicasPingedSeldom) {
-		period *= 10
-	}
 	// A replica with the offset 0 counts as loading, and is left out of CLUSTER SLOTS.
-	unwritten := n.machine != nil && n.engine.Following() > 0 && n.source.Offset() == 0 &&
-		!n.engine.Defects.Has(defect.HandoverNeedsWrites)
+	unwritten := n.machine != nil && n.engine.Following() > 0 && n.source.Offset() == 0
 	if now-c.pingedAt >= period || unwritten {
 		c.pingedAt = now
 		n.engine.PingReplicas()
@@ -46,15 +42,10 @@ func (c *cron) tick(n *Node) {
 	n.spares.release()
 	keep := 1000 * n.options.Millis("repl-backlog-ttl")
 	switch {
-	case n.upstream.active && n.engine.Defects.Has(defect.PromotedDropsBacklog):
-	case n.engine.Following() > 0 || n.upstream.active && !n.engine.Defects.Has(defect.ReplicaDropsHistory):
+	case n.engine.Following() > 0 || n.upstream.active:
 		c.lastFollower = now
 	case n.source.Active() && keep > 0 && now-c.lastFollower > keep:
-		id := replication.NewID(n.rand)
-		if n.engine.Defects.Has(defect.IDOutlivesBacklog) {
-			id = n.source.ID()
-		}
-		n.source.Close(id)
+		n.source.Close(replication.NewID(n.rand))
 		n.log(Notice, "backlog dropped: there was no replica for %d seconds", keep/1000)
 	}
 }

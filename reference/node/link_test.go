@@ -195,7 +195,8 @@ func TestFailedSaveAtBestEffort(t *testing.T) {
 	if got := l.take(c); got != "+OK\r\n" || l.last.Exit != nil {
 		t.Errorf("%q, exit %v", got, l.last.Exit)
 	}
-	if l.send(c, "CLUSTER ADDSLOTS 2\r\n"); !strings.Contains(string(l.last.Save), " 1-2\n") {
+	l.send(c, "CLUSTER ADDSLOTS 2\r\n")
+	if !strings.Contains(string(l.last.Save), " 1-2\n") {
 		t.Errorf("the next change saves %q", l.last.Save)
 	}
 }

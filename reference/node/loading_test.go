@@ -24,7 +24,8 @@ func TestSlowStart(t *testing.T) {
 		c := l.accept()
 		l.turn()
 		l.pass(1900)
-		if l.send(c, "GET a\r\n"); !strings.HasPrefix(l.take(c), "-LOADING") {
+		l.send(c, "GET a\r\n")
+		if !strings.HasPrefix(l.take(c), "-LOADING") {
 			t.Error("two keys were loaded in less than two seconds")
 		}
 		if ended {

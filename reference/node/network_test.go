@@ -138,7 +138,8 @@ func (r *simHost) turn() {
 		r.node.Saved(n.now(), nil)
 	}
 	for _, c := range e.Write {
-		if r.write(c); !r.Up {
+		r.write(c)
+		if !r.Up {
 			return
 		}
 	}

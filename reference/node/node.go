@@ -45,6 +45,15 @@ type Node struct {
 	replicaOf  replicaOf // of REPLICAOF
 }
 
+// These types have the methods of replication that deliberate errors change, by the edits in defects.edits.
+// internal/twin generates the methods of the embedded types from both.
+type (
+	core         struct{ *Node }
+	coreUpstream struct{ *upstream }
+	coreStream   struct{ *stream }
+	coreLoader   struct{ *loader }
+)
+
 // Accept adds an accepted connection of kind Client or BusIn.
 func (n *Node) Accept(now clock.Instant, k Kind, local, remote netip.AddrPort) *Conn {
 	n.begin(now)

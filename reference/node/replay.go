@@ -91,7 +91,8 @@ func (r *replay) open() (err error) {
 	data := r.folder.Data[r.file]
 	r.l.database = 0
 	r.l.n.engine.SetStreamDatabase(0) // until the file selects another one
-	if r.base, r.commands = nil, aof.NewReader(data, 0); rdb.IsSnapshot(data) {
+	r.base, r.commands = nil, aof.NewReader(data, 0)
+	if rdb.IsSnapshot(data) {
 		if r.base, err = rdb.NewHeadReader(data, r.l, r.l.n.options.Bool("rdbchecksum")); err != nil {
 			return r.named(err)
 		}

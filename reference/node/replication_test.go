@@ -297,7 +297,8 @@ func TestReplicaReadsSlowly(t *testing.T) {
 	if err := l.node.options.Set([][2]string{{"key-load-delay", "0"}}, false); err != nil {
 		t.Fatal(err)
 	}
-	if l.turn(); c.ReadAt != 0 {
+	l.turn()
+	if c.ReadAt != 0 {
 		t.Errorf("without a delay: read at %d", c.ReadAt)
 	}
 }
@@ -316,11 +317,13 @@ func TestClientsWaitForForeignKeys(t *testing.T) {
 	l.node.Connected(l.now, c, clientAddr(), addrPort("10.0.0.1:7000"))
 	l.send(c, "+PONG\r\n+OK\r\n+OK\r\n+FULLRESYNC "+strings.Repeat("a", 40)+" 7\r\n$EOF:"+strings.Repeat("b", 40)+
 		"\r\nREDIS")
-	if l.send(client, "GET key\r\n"); !strings.HasPrefix(l.take(client), "-LOADING") {
+	l.send(client, "GET key\r\n")
+	if !strings.HasPrefix(l.take(client), "-LOADING") {
 		t.Error("clients are served")
 	}
 	l.node.Closed(l.now, c, "lost")
-	if l.send(client, "GET key\r\n"); l.take(client) != "$5\r\nvalue\r\n" {
+	l.send(client, "GET key\r\n")
+	if l.take(client) != "$5\r\nvalue\r\n" {
 		t.Error("the old keys are gone")
 	}
 }

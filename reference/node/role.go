@@ -1,7 +1,6 @@
 package node
 
 import (
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
@@ -32,17 +31,13 @@ func (n *Node) becomeReplica() {
 }
 
 // becomePrimary ends replication. Our history continues under a new replication id, which our replicas have to learn
-// (docs/protocol/replication.md).
-func (n *Node) becomePrimary() {
+// (docs/protocol/replication.md). See REPL-7.
+func (n core) becomePrimary() {
 	if !n.upstream.active {
 		return
 	}
 	n.upstream.deactivate()
-	if n.engine.Defects.Has(defect.PromotionEndsHistory) {
-		n.source.Rename(replication.NewID(n.rand))
-	} else if !n.engine.Defects.Has(defect.PromotionKeepsHistory) {
-		n.source.Shift(replication.NewID(n.rand))
-	}
+	n.source.Shift(replication.NewID(n.rand))
 	n.engine.BecomePrimary()
 	n.engine.DropReplicas()
 }

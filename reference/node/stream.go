@@ -7,7 +7,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
@@ -27,7 +26,7 @@ func (u *upstream) Stream(b []byte) error {
 	return u.stream.receive(b)
 }
 
-// catchUp applies what was received while clients were paused.
+// catchUp applies what was received while clients were paused. See REPL-21.
 func (u *upstream) catchUp() error {
 	held := u.held
 	u.held = nil
@@ -123,7 +122,7 @@ func (s *stream) apply(buf []byte) (used int, err error) {
 }
 
 // run applies one command and passes it on. The offset in the reply to REPLCONF GETACK does not include that command.
-func (s *stream) run(args [][]byte, raw []byte) error {
+func (s coreStream) run(args [][]byte, raw []byte) error {
 	if isWord(args, "replconf") {
 		if len(args) > 1 && bytes.EqualFold(args[1], []byte("getack")) {
 			s.n.upstream.sink.OnDisk = s.n.engine.OffsetOnDisk()
@@ -138,13 +137,11 @@ func (s *stream) run(args [][]byte, raw []byte) error {
 			s.n.engine.RecordFrom(before, raw)
 		}
 	}
-	if !isWord(args, "ping") || !s.n.engine.Defects.Has(defect.PingsUncounted) {
-		s.n.engine.Relay(raw)
-	}
+	s.n.engine.Relay(raw)
 	return nil
 }
 
-// runTransaction applies the commands between MULTI and EXEC, and passes them on.
+// runTransaction applies the commands between MULTI and EXEC, and passes them on. See REPL-13.
 func (s *stream) runTransaction(raw []byte) error {
 	before := s.n.engine.StreamDatabase()
 	for at := 0; at < len(raw); {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"github.com/clusterspec/clusterspec/reference/command"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/rdb"
 	"github.com/clusterspec/clusterspec/reference/replication"
@@ -13,11 +12,8 @@ import (
 // (docs/protocol/replication.md).
 
 // FullSync sets the replication id and offset of the snapshot that follows.
-func (u *upstream) FullSync(id replication.ID, offset int64) {
+func (u coreUpstream) FullSync(id replication.ID, offset int64) {
 	u.id, u.offset = id, offset
-	if u.n.engine.Defects.Has(defect.DropsDataEarly) {
-		u.n.engine.Flush()
-	}
 	u.tookOver()
 	u.n.log(Notice, "Full resync from master: %s:%d", id, offset)
 }
@@ -63,23 +59,14 @@ func (u *upstream) Snapshot(file []byte) error {
 	return u.load(file)
 }
 
-// load replaces all keys by those of a snapshot. Our own replicas have to synchronize again.
-func (u *upstream) load(file []byte) error {
+// load replaces all keys by those of a snapshot. Our own replicas have to synchronize again. See REPL-8, REPL-11.
+func (u coreUpstream) load(file []byte) error {
 	n := u.n
 	defer u.spool.Reset()
-	if !n.engine.Defects.Has(defect.SnapshotNotAppended) {
-		defer n.engine.RestartFile()
-	}
+	defer n.engine.RestartFile()
 	n.engine.DropReplicas()
-	switch defects := n.engine.Defects; {
-	case defects.Has(defect.ResyncStaysCached):
-		n.engine.DB.Flush()
-	case !defects.Has(defect.ResyncKeepsKeys):
-		n.engine.Flush()
-	}
-	if !n.engine.Defects.Has(defect.ResyncKeepsFunctions) {
-		n.engine.DropLibraries()
-	}
+	n.engine.Flush()
+	n.engine.DropLibraries()
 	u.empty = true
 	n.engine.SetStreamDatabase(0)
 	l := &loader{n: n}
@@ -99,13 +86,11 @@ func (u *upstream) load(file []byte) error {
 }
 
 // Continue continues after a partial resynchronization. Our own replicas have to learn a new replication id.
-func (u *upstream) Continue(id replication.ID) {
+func (u coreUpstream) Continue(id replication.ID) {
 	u.closeReason = ""
 	defer u.tookOver()
 	old := u.n.source.ID()
-	if !u.n.engine.Defects.Has(defect.ContinueKeepsID) {
-		u.n.source.Continue(id)
-	}
+	u.n.source.Continue(id)
 	if u.n.source.ID() != old {
 		u.n.engine.DropReplicas()
 	}
@@ -145,10 +130,7 @@ func (l *loader) Database(number int) error {
 	return l.n.engine.CheckDatabase(number)
 }
 
-func (l *loader) Key(key []byte, v keyspace.Value) error {
-	if l.n.engine.Defects.Has(defect.FullSyncDropsExpiry) {
-		v.ExpireAt = 0
-	}
+func (l coreLoader) Key(key []byte, v keyspace.Value) error {
 	l.n.engine.Select(l.database)
 	l.n.engine.DB.Set(l.n.engine.SlotOf(key), key, v)
 	l.keys++

@@ -36,7 +36,7 @@ func (n *Node) Turn(now clock.Instant) *Effects {
 	n.upstream.tick()
 	n.migrations.tick(n)
 	n.migrations.feed(n)
-	n.cron.tick(n)
+	n.runCron()
 	n.feedReplicas()
 	n.settle()
 	n.engine.SaveEmptied()

@@ -9,7 +9,6 @@ import (
 	"github.com/clusterspec/clusterspec/reference/clock"
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/command"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/replication"
 )
 
@@ -143,8 +142,8 @@ func (u *upstream) tookOver() {
 	}
 }
 
-// tick sends acknowledgements, and handles timeouts.
-func (u *upstream) tick() {
+// tick sends acknowledgements, and handles timeouts. See REPL-12.
+func (u coreUpstream) tick() {
 	now := u.n.now.Mono
 	switch {
 	case !u.active || u.addr == "" || u.n.loading != nil:
@@ -162,9 +161,6 @@ func (u *upstream) tick() {
 		u.slowDown() // CONFIG SET may have changed the delay
 		u.sink.SetTimeout(u.timeoutMillis())
 		u.sink.OnDisk = u.n.engine.OffsetOnDisk()
-		if u.n.engine.Defects.Has(defect.WrittenIsSynced) {
-			u.sink.OnDisk = u.n.source.Offset()
-		}
 		err := u.sink.Tick(now, u.n.source.Offset())
 		if err == nil && !u.n.engine.HoldsPrimary() {
 			err = u.catchUp()
@@ -196,10 +192,7 @@ func (u *upstream) deadline() clock.Millis {
 }
 
 // timeoutMillis is repl-timeout.
-func (u *upstream) timeoutMillis() clock.Millis {
-	if u.n.engine.Defects.Has(defect.SilentPrimaryKept) {
-		return math.MaxInt32
-	}
+func (u coreUpstream) timeoutMillis() clock.Millis {
 	return 1000 * u.n.options.Millis("repl-timeout")
 }
 
@@ -263,7 +256,7 @@ func (u *upstream) disconnect() {
 }
 
 // drop removes the connection.
-func (u *upstream) drop() {
+func (u coreUpstream) drop() {
 	u.retryAt = u.n.now.Mono + retryMillis
 	if u.streaming() {
 		u.downSince, u.retryAt, u.otherShard = u.n.now.Mono, u.n.now.Mono, false
@@ -273,9 +266,6 @@ func (u *upstream) drop() {
 	u.forgetSlow()
 	u.spool.Reset()
 	u.held = nil
-	if u.n.engine.Defects.Has(defect.HalfCommandsSkipped) {
-		u.n.source.Append(u.stream.in.bytes())
-	}
 	u.stream.clear()
 }
 

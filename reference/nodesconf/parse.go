@@ -34,7 +34,7 @@ func (e *SyntaxError) Error() string {
 
 // Parse parses a file. An empty text is the file of a new node, and returns a File without nodes. A damaged file
 // returns a *SyntaxError. Nodes that are only mentioned, as a primary or in an open slot, are appended without flags.
-// If two lines claim a slot, the first one counts, as in Redis.
+// If two lines claim a slot, the first one counts, as in Redis. See CONF-3, CONF-7.
 func Parse(text []byte) (*File, error) {
 	p := parser{file: new(File), index: make(map[bus.NodeID]int), myself: none}
 	if len(text) == 0 {

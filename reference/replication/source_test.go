@@ -99,7 +99,8 @@ func TestSourceRing(t *testing.T) {
 	for i := range 2000 {
 		if i%10 == 0 {
 			kept, size := s.BacklogLen(), 1+r.IntN(100)
-			if s.Resize(size); s.BacklogLen() != min(kept, size) {
+			s.Resize(size)
+			if s.BacklogLen() != min(kept, size) {
 				t.Fatalf("%d bytes are kept of %d after a change of the size to %d", s.BacklogLen(), kept, size)
 			}
 		}
@@ -131,14 +132,16 @@ func TestBacklogKeepsWhatReplicasNeed(t *testing.T) {
 	if !s.CanContinue(mustID(idA), 1) || since(s, 1) != string(all) {
 		t.Fatalf("%d bytes of %d are kept", s.BacklogLen(), len(all))
 	}
-	if s.KeepFrom(200_001); s.BacklogFirst() != 200_001 || since(s, 200_001) != string(all[200_000:]) {
+	s.KeepFrom(200_001)
+	if s.BacklogFirst() != 200_001 || since(s, 200_001) != string(all[200_000:]) {
 		t.Fatalf("the backlog begins at %d", s.BacklogFirst())
 	}
 	s.KeepFrom(NoReader)
 	if s.BacklogLen() != 1000 || s.BacklogMemory() > 2*blockBytes {
 		t.Fatalf("%d bytes are kept in %d when nobody needs them", s.BacklogLen(), s.BacklogMemory())
 	}
-	if s.Append([]byte("end")); since(s, s.Offset()-12) != string(all[len(all)-10:])+"end" {
+	s.Append([]byte("end"))
+	if since(s, s.Offset()-12) != string(all[len(all)-10:])+"end" {
 		t.Fatalf("the backlog ends with %q", since(s, s.Offset()-12))
 	}
 }

@@ -45,7 +45,8 @@ func TestWriter(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			for proto, want := range []string{c.resp2, c.resp2, c.resp2, c.resp3} {
 				w := Writer{Proto: proto, Buf: []byte("before")}
-				if c.write(&w); string(w.Buf) != "before"+want {
+				c.write(&w)
+				if string(w.Buf) != "before"+want {
 					t.Errorf("version %d: %q, want %q", proto, w.Buf, want)
 				}
 			}

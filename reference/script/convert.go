@@ -130,7 +130,8 @@ type replier struct {
 // writeReply writes the result of a script.
 func writeReply(w *resp.Writer, v lua.Value, bools bool) {
 	r := replier{w: w, bools: bools, mark: len(w.Buf)}
-	if r.value(v, 0); r.endless() {
+	r.value(v, 0)
+	if r.endless() {
 		w.Buf = w.Buf[:r.mark]
 		w.Error("ERR the result of the script is too large, or contains itself")
 	}

@@ -313,7 +313,8 @@ func (j *clusterJudge) settle() {
 			m.say("CLUSTER", "MIGRATION", "CANCEL", "ALL") // a failed one would be tried again
 			views = append(views, m.say("CLUSTER", "SLOTS"))
 		}
-		if quiet++; len(slices.Compact(views)) > 1 || !j.inSync() {
+		quiet++
+		if len(slices.Compact(views)) > 1 || !j.inSync() {
 			quiet = 0
 		}
 		j.pass(100)

@@ -108,10 +108,12 @@ func (c *memoryCluster) step() time.Duration {
 		if c.Chance.IntN(2) == 0 {
 			m.work()
 		}
-		if m.turn(); m.ended() {
+		m.turn()
+		if m.ended() {
 			m.restart()
 		}
-		if pause = min(pause, m.sleep); len(m.jobs)+len(m.driver.dumper.queue) > 0 {
+		pause = min(pause, m.sleep)
+		if len(m.jobs)+len(m.driver.dumper.queue) > 0 {
 			pause = 0
 		}
 	}
@@ -146,14 +148,16 @@ func (m *member) say(words ...string) string {
 	m.replies = nil
 	m.driver.node.Receive(m.driver.now(), m.conn, resp.AppendCommandStrings(nil, words...))
 	life := m.lives
-	if m.turn(); m.ended() {
+	m.turn()
+	if m.ended() {
 		m.restart()
 	}
 	for steps := 0; m.lives == life; steps++ {
 		if reply, err := oracle.ReadReply(bufio.NewReader(bytes.NewReader(m.replies))); err == nil {
 			return reply
 		}
-		if m.cluster.step(); steps == 100_000 {
+		m.cluster.step()
+		if steps == 100_000 {
 			breakOff("node %d does not answer %v", m.Port, words)
 		}
 	}

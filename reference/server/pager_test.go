@@ -158,7 +158,8 @@ func TestSpool(t *testing.T) {
 		if names, _ := os.ReadDir(dir); len(names) > 0 || (s.file != nil) != c.onDisk {
 			t.Errorf("%s: on disk: %v, with the names %v", c.name, s.file != nil, names)
 		}
-		if p.close(); s.Len() > 0 && c.onDisk || len(p.spools) > 0 {
+		p.close()
+		if s.Len() > 0 && c.onDisk || len(p.spools) > 0 {
 			t.Errorf("%s: %d bytes are left", c.name, s.Len())
 		}
 	}

@@ -105,7 +105,8 @@ func (p *poller) attach(wanted bool) {
 		return
 	}
 	var event unix.EpollEvent
-	if p.attached = wanted; wanted {
+	p.attached = wanted
+	if wanted {
 		event.Events = unix.EPOLLIN
 	}
 	unix.EpollCtl(p.outerFd, unix.EPOLL_CTL_MOD, p.fd, &event)

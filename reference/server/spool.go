@@ -31,7 +31,8 @@ func (s *spool) Append(data []byte) {
 		return
 	}
 	n, err := s.file.Write(data)
-	if s.size += n; err != nil {
+	s.size += n
+	if err != nil {
 		s.moveToMemory()
 		s.memory.Append(data[n:])
 	}

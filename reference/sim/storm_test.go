@@ -23,8 +23,8 @@ func TestStorms(t *testing.T) {
 	}
 }
 
-// TestStormsOfThePast runs seeds that have found errors.
-func TestStormsOfThePast(t *testing.T) {
+// TestRegressionSeeds runs seeds that have found errors.
+func TestRegressionSeeds(t *testing.T) {
 	for seed, found := range map[uint64]string{
 		100438: "a link to a host that was off for a moment was taken for alive for ever",
 	} {
@@ -77,8 +77,8 @@ func TestStormsFindDefects(t *testing.T) {
 	}
 }
 
-// TestErringNodesLive: nodes with a defect must not crash.
-func TestErringNodesLive(t *testing.T) {
+// TestDefectsDoNotCrash: nodes with a defect must not crash.
+func TestDefectsDoNotCrash(t *testing.T) {
 	for i, info := range defect.All() {
 		t.Run(info.Name, func(t *testing.T) {
 			t.Parallel()

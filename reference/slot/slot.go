@@ -14,7 +14,7 @@ type Slot uint16
 
 // Of returns the slot of a key: the CRC-16 of its hash tag, or of the whole key if there is none, modulo Count.
 //
-// It searches for a brace while it calculates the checksum, so hash tags cost nothing for other keys.
+// It searches for a brace while it calculates the checksum, so hash tags cost nothing for other keys. See SLOT-1.
 func Of(key []byte) Slot {
 	return of(unsafe.Pointer(unsafe.SliceData(key)), len(key))
 }
@@ -37,7 +37,7 @@ func OfString(key string) Slot {
 }
 
 // HashTag returns the part of key that is hashed: the text between the first opening brace and the next closing brace,
-// or the whole key if one is missing or nothing is between them (keyHashSlot).
+// or the whole key if one is missing or nothing is between them (keyHashSlot). See SLOT-2, SLOT-4.
 func HashTag(key []byte) []byte {
 	open := bytes.IndexByte(key, '{')
 	if open < 0 {

@@ -185,7 +185,8 @@ func kindsIn(reply string) string {
 		if strings.HasPrefix(kind, "error") {
 			at[1] = at[0] + len("error ") // its text is skipped next
 		}
-		if rest = rest[at[1]:]; kind[0] != '"' {
+		rest = rest[at[1]:]
+		if kind[0] != '"' {
 			kinds = append(kinds, strings.ReplaceAll(kind, `"`, ""))
 		}
 	}

@@ -77,7 +77,8 @@ func TestCommandExcusesOnlyItsRefusal(t *testing.T) {
 		r := failing("a/x/4", "a value", exchange.Reply)
 		x := &r.Results[0]
 		x.Failure.Exchanges = []reports.Exchange{exchange}
-		if f.Judge(x, reports.Case{Tags: []string{"@cmd:cluster-links"}}, r.Targets[0], today); x.Verdict != want {
+		f.Judge(x, reports.Case{Tags: []string{"@cmd:cluster-links"}}, r.Targets[0], today)
+		if x.Verdict != want {
 			t.Errorf("%+v: %s, want %s", exchange, x.Verdict, want)
 		}
 	}

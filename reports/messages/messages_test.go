@@ -78,15 +78,18 @@ func TestStreamIsConsistent(t *testing.T) {
 		case e.TestCase != nil:
 			cases++
 			for _, s := range e.TestCase.TestSteps {
-				if known[s.Id] = true; !known[s.PickleStepId] {
+				known[s.Id] = true
+				if !known[s.PickleStepId] {
 					t.Errorf("step %s is of no pickle", s.PickleStepId)
 				}
 			}
-			if known[e.TestCase.Id] = true; !known[e.TestCase.PickleId] {
+			known[e.TestCase.Id] = true
+			if !known[e.TestCase.PickleId] {
 				t.Errorf("pickle %s is not there", e.TestCase.PickleId)
 			}
 		case e.TestCaseStarted != nil:
-			if open[e.TestCaseStarted.Id] = true; !known[e.TestCaseStarted.TestCaseId] {
+			open[e.TestCaseStarted.Id] = true
+			if !known[e.TestCaseStarted.TestCaseId] {
 				t.Errorf("case %s is not there", e.TestCaseStarted.TestCaseId)
 			}
 		case e.TestStepFinished != nil:

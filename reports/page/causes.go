@@ -58,6 +58,22 @@ func causesOf(cases []*caseView) []*cause {
 	return list
 }
 
+// MainCause returns the cause of most results that need attention, if these are at least three, or nil.
+func (v *runView) MainCause() *cause {
+	all := 0
+	for _, c := range v.Causes {
+		if !c.Known {
+			all += c.Cells
+		}
+	}
+	for _, c := range v.Causes {
+		if !c.Known && c.Cells >= 3 && 2*c.Cells > all {
+			return c
+		}
+	}
+	return nil
+}
+
 // rank sorts causes by urgency. Those known from the baseline come last.
 func (c *cause) rank() int {
 	if c.Known {
@@ -117,6 +133,7 @@ var shapes = []struct {
 	{regexp.MustCompile(`\b\d+\.\d+\.\d+\.\d+:\d+(@\d+)?`), "ADDRESS"},
 	{regexp.MustCompile(`\b\d+\.\d+\.\d+\.\d+\b`), "HOST"},
 	{regexp.MustCompile(`-?\b\d+(\.\d+)?(ms|s|m)?\b`), "N"},
+	{regexp.MustCompile(`\b[A-Z][0-9]*((, | and )[A-Z][0-9]*\b)+`), "X"},
 	{regexp.MustCompile(`\b(node|puppet|nodes|for) [A-Z][0-9]*\b`), "$1 X"},
 }
 

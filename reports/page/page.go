@@ -53,6 +53,11 @@ const (
 	maxSpacedTicks = 120
 )
 
+// JudgesLibraries reports whether the columns are client libraries.
+func (v *runView) JudgesLibraries() bool {
+	return slices.ContainsFunc(v.Report.Targets, func(t result.Target) bool { return t.Client != nil })
+}
+
 // NothingNotable is the text of an empty matrix when only unexpected results are shown. An empty run must not look like
 // a success.
 func (v *runView) NothingNotable() string {

@@ -108,6 +108,23 @@ func TestCauses(t *testing.T) {
 	}
 }
 
+func TestTheTopTellsTheMainCauseAndWhatWasJudged(t *testing.T) {
+	r := &result.Report{Targets: []result.Target{{Name: "x", Joined: true, Client: &result.Client{Library: "x"}}}}
+	for i, message := range []string{"B and C differ", "C and B differ", "other", "A, B and C1 differ"} {
+		id := fmt.Sprint("a/", i)
+		r.Cases = append(r.Cases, result.Case{ID: id})
+		r.Results = append(r.Results, result.Result{Case: id, Target: "x", Verdict: result.Fail, Checks: 1,
+			Failure: &result.Failure{Message: message}, Reason: message})
+		var page strings.Builder
+		if err := Write(&page, r, nil); err != nil || !strings.Contains(page.String(), "judged client libraries") {
+			t.Fatal("the page does not say what was judged:", err)
+		}
+		if told := strings.Contains(page.String(), "3 results have one cause</a>: B and C differ"); told != (i == 3) {
+			t.Errorf("with %d failures, the main cause is told: %t", i+1, told)
+		}
+	}
+}
+
 // TestComparisons: the accepted reply, those of other targets and the actual one are aligned, with their first
 // difference.
 func TestComparisons(t *testing.T) {

@@ -157,7 +157,8 @@ func (t Target) Identity() string {
 		text = ""
 	}
 	if c := t.Client; c != nil && t.Joined {
-		if text = "on " + text; t.Name != strings.TrimSpace(c.Library+" "+c.Version) {
+		text = "on " + text
+		if t.Name != strings.TrimSpace(c.Library+" "+c.Version) {
 			text = strings.TrimSpace(c.Library+" "+c.Version) + " " + text
 		}
 	}

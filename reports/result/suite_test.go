@@ -45,7 +45,8 @@ func TestTheCoreLeads(t *testing.T) {
 		}
 	}
 	part := coreRun(pass, pass, pass)
-	if part.CoreSize = 3; part.IsCorrect("acme") || strings.Contains(part.Headline(), "correct") {
+	part.CoreSize = 3
+	if part.IsCorrect("acme") || strings.Contains(part.Headline(), "correct") {
 		t.Errorf("a part of the core says: %s", part.Headline())
 	}
 }

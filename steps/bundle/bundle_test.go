@@ -155,10 +155,15 @@ func TestForeignTextStaysText(t *testing.T) {
 	}
 }
 
-func TestGoTestKeepsThePatience(t *testing.T) {
+func TestGoTestKeepsTheFlags(t *testing.T) {
 	b := &Bundle{Report: &reports.Report{Targets: []reports.Target{{Spec: "reference"}},
-		Cases: []reports.Case{{ID: "a/x/1"}}, Flags: map[string]string{"patience": "20s"}}}
-	if written := b.goTest(); !strings.Contains(written, "Patience: 20000000000 /* 20s */") {
-		t.Error(written)
+		Cases: []reports.Case{{ID: "a/x/1"}}, Flags: map[string]string{"patience": "20s", "node-timeout": "900",
+			"adapter": "./a \"b\"", "secure": "tls"}}}
+	written := b.goTest()
+	for _, want := range []string{"Patience: 20000 * time.Millisecond", "NodeTimeout: 900 * time.Millisecond", `"time"`,
+		`Adapter: "./a \"b\""`, "also had --secure"} {
+		if !strings.Contains(written, want) {
+			t.Errorf("%s is missing in\n%s", want, written)
+		}
 	}
 }

@@ -27,21 +27,37 @@ func (b *Bundle) goTest() string {
 	if c := b.target().Client; c != nil {
 		options += ", Client: " + strconv.Quote(c.Spec)
 	}
-	if patience, err := time.ParseDuration(b.Report.Flags["patience"]); err == nil {
-		options += fmt.Sprintf(", Patience: %d /* %s */", patience, patience)
+	flags := b.Report.Flags
+	for _, field := range []string{"Features", "Form", "Adapter"} {
+		if value := flags[strings.ToLower(field)]; value != "" {
+			options += fmt.Sprintf(", %s: %q", field, value)
+		}
+	}
+	imports := `"testing"`
+	for _, t := range [][2]string{{"Patience", flags["patience"]}, {"NodeTimeout", flags["node-timeout"] + "ms"}} {
+		if d, err := time.ParseDuration(t[1]); err == nil {
+			options += fmt.Sprintf(", %s: %d * time.Millisecond", t[0], d.Milliseconds())
+			imports = "\"testing\"\n\t\"time\""
+		}
+	}
+	var lacking string
+	for _, flag := range []string{"secure", "profile", "own-keys", "destructive"} {
+		if flags[flag] != "" {
+			lacking += fmt.Sprintf("// The run also had --%s, which only reproduce.sh repeats.\n", flag)
+		}
 	}
 	return fmt.Sprintf(`package reproduce
 
 import (
-	"testing"
+	%s
 
 	"github.com/clusterspec/clusterspec/conformance"
 )
 
-func TestReproduce(t *testing.T) {
-	conformance.Test(t, %s, conformance.Options{%s})
+%sfunc TestReproduce(t *testing.T) {
+	conformance.Test(t, %q, conformance.Options{%s})
 }
-`, strconv.Quote(b.target().Spec), options)
+`, imports, lacking, b.target().Spec, options)
 }
 
 // clientScript returns a script that sends the requests of the scenario's clients to another cluster. Successive

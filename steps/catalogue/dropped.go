@@ -8,6 +8,8 @@ import (
 
 	gherkin "github.com/cucumber/gherkin/go/v26"
 	messages "github.com/cucumber/messages/go/v21"
+
+	"github.com/clusterspec/clusterspec/internal/pasted"
 )
 
 // Gherkin reads every line below a title that it does not understand as a description, and makes no case of an outline
@@ -24,7 +26,7 @@ var (
 func checkNothingDropped(name string, text []byte) error {
 	document, err := gherkin.ParseGherkinDocument(bytes.NewReader(text), (&messages.Incrementing{}).NewId)
 	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+		return fmt.Errorf("%s: %w%s", name, err, pasted.Hint(err.Error()))
 	}
 	if document.Feature == nil {
 		return nil

@@ -135,7 +135,8 @@ func (n *Node) readView(ctx context.Context, reply wire.Value) (err error) {
 	}
 	if slices.ContainsFunc(n.View, isLost) {
 		ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", hostOf(n.Addr)) // without one, no MEET is proposed
-		if slices.SortStableFunc(ips, func(a, b netip.Addr) int { return a.Unmap().Compare(b.Unmap()) }); len(ips) > 0 {
+		slices.SortStableFunc(ips, func(a, b netip.Addr) int { return a.Unmap().Compare(b.Unmap()) })
+		if len(ips) > 0 {
 			n.ip = ips[0].Unmap().String()
 		}
 	}

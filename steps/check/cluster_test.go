@@ -265,7 +265,8 @@ func (c *testCluster) await(want string) *Report {
 		}
 		if strings.Join(got, " ") == want {
 			for _, f := range report.Findings {
-				if caused.Store(f.ID, true); f.What == "" || f.Why == "" || f.How == "" {
+				caused.Store(f.ID, true)
+				if f.What == "" || f.Why == "" || f.How == "" {
 					c.Errorf("a finding says too little: %+v", f)
 				}
 			}
@@ -300,7 +301,8 @@ func (c *testCluster) tell(stories ...story) {
 			s.cause()
 			report := c.await(s.want)
 			var text strings.Builder
-			if report.WriteText(&text, false); !strings.Contains(text.String(), s.says) {
+			report.WriteText(&text, false)
+			if !strings.Contains(text.String(), s.says) {
 				t.Errorf("the report does not say %q:\n%s", s.says, &text)
 			}
 			var commands []string
@@ -318,11 +320,13 @@ func (c *testCluster) tell(stories ...story) {
 			}
 			c.await("")
 			c.verify()
-			if c.options = options; s.restore != nil {
+			c.options = options
+			if s.restore != nil {
 				s.restore()
 			}
 		})
-		if c.T = whole; !passed {
+		c.T = whole
+		if !passed {
 			whole.FailNow()
 		}
 	}
@@ -334,7 +338,8 @@ func (c *testCluster) shell(command string) {
 	cmd := exec.CommandContext(c.ctx, "sh", "-c", command)
 	cmd.Env = append(os.Environ(), access.Of(c.ctx).Environment()...)
 	out, err := cmd.CombinedOutput()
-	if c.Logf("%s\n%s", command, out); err != nil || strings.Contains(string(out), "ERR") {
+	c.Logf("%s\n%s", command, out)
+	if err != nil || strings.Contains(string(out), "ERR") {
 		c.Fatal("the command fails: ", err)
 	}
 }

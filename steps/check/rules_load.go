@@ -65,7 +65,8 @@ func memoryFull(p *clusterView) []Finding {
 	if len(full) == 0 {
 		return nil
 	}
-	if f.Nodes = addrs(full...); len(full) > 1 {
+	f.Nodes = addrs(full...)
+	if len(full) > 1 {
 		f.What += fmt.Sprintf("; %d nodes are full: %s", len(full), names(full))
 	}
 	f.How = "add shards or memory: the machines are too small for a higher limit, or do not tell their size"
@@ -103,7 +104,8 @@ func clientsFull(p *clusterView) []Finding {
 		if own == 0 || clients < own*p.options.Limits.ClientShare {
 			continue
 		}
-		if full = append(full, m); clients > most {
+		full = append(full, m)
+		if clients > most {
 			most, limit = clients, own
 		}
 	}

@@ -161,7 +161,8 @@ func nodeTimeoutShort(p *clusterView) []Finding {
 		if timeout == 0 || delay <= timeout/2 {
 			continue
 		}
-		if slow = append(slow, m); delay < longest {
+		slow = append(slow, m)
+		if delay < longest {
 			continue
 		}
 		longest = delay

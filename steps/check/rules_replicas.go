@@ -71,7 +71,8 @@ func noReplica(p *clusterView) []Finding {
 	}
 	spare := p.spareReplicas()
 	if len(alone) > 0 && len(spare) >= len(alone) && len(only(alone, (*member).answers)) == len(alone) {
-		if f.How = "use replicas that other shards can spare"; len(recruits) > 0 {
+		f.How = "use replicas that other shards can spare"
+		if len(recruits) > 0 {
 			f.How += ", and the primaries that have neither slots nor keys: " + names(recruits)
 		}
 		for _, m := range alone {
@@ -370,7 +371,8 @@ func saveFailed(p *clusterView) (found []Finding) {
 			if m.info(save.field) != "err" {
 				continue
 			}
-			if failed = append(failed, "the "+save.what); save.again != "" {
+			failed = append(failed, "the "+save.what)
+			if save.again != "" {
 				commands = append(commands, p.cli(m, strings.Fields(save.again)...))
 			}
 		}

@@ -115,7 +115,8 @@ func (p *clusterView) slotsDisputed(running []*member) []Finding {
 					if owner == nil || owner.ID == line.ID || owner.explained || p.isOpen(s) {
 						continue
 					}
-					if disputed[s] = true; example == "" {
+					disputed[s] = true
+					if example == "" {
 						example = fmt.Sprintf("%s assigns slot %d to %s, but %s serves it", m.Addr, s,
 							p.addrOf(line.ID), owner.Addr)
 					}

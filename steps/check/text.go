@@ -50,8 +50,10 @@ func (r *Report) WriteText(w io.Writer, coloured bool) error {
 		line("why", f.Why)
 		line("note", f.Sure)
 		line("how", f.How)
-		for i, do := range f.Do {
-			line(map[bool]string{true: "do", false: ""}[i == 0], do)
+		label := "do"
+		for _, do := range f.Do {
+			line(label, do)
+			label = ""
 		}
 		line("more", f.Link)
 	}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/ending"
+	"github.com/clusterspec/clusterspec/compose/near"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
 	"github.com/clusterspec/clusterspec/features"
@@ -79,6 +81,9 @@ func Defects(version string, known []defects.Defect) *cobra.Command {
 }
 
 func (f *defectFlags) run(cmd *cobra.Command, known []defects.Defect, names []string) error {
+	if err := checkOut(f.out); err != nil {
+		return err
+	}
 	if f.mutants.wanted {
 		return f.testMutants(cmd, names)
 	}
@@ -192,18 +197,18 @@ func chooseDefects(known []defects.Defect, names []string) ([]defects.Defect, er
 	if len(names) == 0 {
 		return known, nil
 	}
+	var all []string
+	for _, d := range known {
+		all = append(all, d.Name)
+	}
 	var chosen []defects.Defect
 	for _, name := range names {
-		found := false
-		for _, d := range known {
-			if d.Name == name {
-				chosen, found = append(chosen, d), true
-			}
+		i := slices.Index(all, name)
+		if i < 0 {
+			return nil, &steps.UsageError{Reason: fmt.Sprintf("unknown defect %q%s", name,
+				cmp.Or(didYouMean(near.Word(name, all)), "; reports/published/defects.md lists them"))}
 		}
-		if !found {
-			return nil, &steps.UsageError{Reason: fmt.Sprintf("unknown defect %q; reports/published/defects.md lists them",
-				name)}
-		}
+		chosen = append(chosen, known[i])
 	}
 	return chosen, nil
 }

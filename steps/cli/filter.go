@@ -29,6 +29,11 @@ func (f *filter) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.features, "features", "",
 		"use the .feature files in this folder instead of the built-in ones")
 	addClients(flags, &f.clients)
+	f.addSelection(flags)
+}
+
+// addSelection defines the flags that select among the scenarios.
+func (f *filter) addSelection(flags *pflag.FlagSet) {
 	flags.StringVar(&f.tags, "tags", "", `select scenarios by tags: "@must && ~@needs:kill"; a comma means or`)
 	flags.StringSliceVar(&f.ids, "id", nil,
 		"select scenarios by id or id prefix, such as redirection/moved; may be repeated")
@@ -36,7 +41,7 @@ func (f *filter) add(flags *pflag.FlagSet) {
 	addSuite(flags, &f.part)
 	flags.StringVar(&f.rung, "rung", "", "select one rung of the ladder, such as 6 or redirection")
 	flags.StringVar(&f.upTo, "up-to", "", "select all rungs of the ladder up to this one")
-	flags.IntVar(&f.phase, "phase", 0, "select what any release had on the rung with this id, from 30 to 49")
+	flags.IntVar(&f.phase, "phase", 0, "select by the numbers that rungs had in the first release, 30 to 49; prefer --rung")
 }
 
 func addClients(flags *pflag.FlagSet, clients *[]string) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,9 @@ const declarationHead = `# Known failures and missing features of what is tested
 #   clusterspec run --declaration %s
 `
 
+// withoutSlow is the default of --tags.
+const withoutSlow = "~@slow"
+
 // Init is `clusterspec init`.
 func Init(version string) *cobra.Command {
 	f := runFlags{suite: version}
@@ -27,7 +31,8 @@ func Init(version string) *cobra.Command {
 		Use:   "init --target TARGET | --client LIBRARY",
 		Short: "Test a server or a client library once, and record its failures in a new declaration",
 		Long: "Test a server once and record its failures in a new declaration, each with the reason \"TODO: why\". " +
-			"Runs the scenarios of level must, except slow ones; --whole runs all. " +
+			"Runs the scenarios of level must, except slow ones, unless --level, --tags or --whole says otherwise. " +
+			"" +
 			"Nothing is written for a target that passes no scenario.\n\n" +
 			"Afterwards `clusterspec run` fails on new failures, and on entries that now pass or fail in another way.",
 		Example: "  clusterspec init --suite core --target 'exec:./my-server --port {port} --dir {dir}'",
@@ -41,8 +46,8 @@ func Init(version string) *cobra.Command {
 	f.adapters.Add(flags)
 	flags.StringVar(&f.known.declarationFile, "declaration", "clusterspec.yaml",
 		"file to write; it must not exist yet")
-	flags.StringSliceVar(&f.ids, "id", nil, "select scenarios by id or id prefix; may be repeated")
-	addSuite(flags, &f.part)
+	f.addSelection(flags)
+	addSecure(flags, &f.secure)
 	flags.BoolVar(&f.whole, "whole", false, "run all levels, including slow scenarios")
 	flags.StringVar(&f.out, "out", "reports/out", "folder for the report")
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0,
@@ -77,10 +82,14 @@ func (f *runFlags) init(cmd *cobra.Command) error {
 	}
 	f.repeat, f.seed, f.known.update, f.isInit = 1, 1, true, true
 	if !f.whole {
-		f.tags, f.levels = "~@slow", []string{string(reports.Must)}
+		f.tags = cmp.Or(f.tags, withoutSlow)
+		if len(f.levels) == 0 {
+			f.levels = []string{string(reports.Must)}
+		}
 	}
 	f.known.head = fmt.Sprintf(declarationHead, file) + f.settings()
-	f.known.passesOthers = func() bool { return len(f.ids) > 0 && len(f.clients) == 0 && f.passesFirstScenario(cmd) }
+	isPart := len(f.ids) > 0 || f.rung != "" || cmd.Flags().Changed("tags") || cmd.Flags().Changed("level")
+	f.known.passesOthers = func() bool { return isPart && len(f.clients) == 0 && f.passesFirstScenario(cmd) }
 	err := run(cmd, f)
 	if err == nil && f.known.isIncomplete {
 		return &reports.ExitError{Code: reports.ExitInconclusive}
@@ -101,7 +110,7 @@ const firstScenario = "basics/ping/1"
 // passesFirstScenario tells a server that fails all of a few selected scenarios from one that does not work at all.
 func (f *runFlags) passesFirstScenario(cmd *cobra.Command) bool {
 	first, silent := *f, &cobra.Command{}
-	first.ids, first.part, first.known, first.noReport, first.quiet = []string{firstScenario}, "", known{}, true, true
+	first.filter, first.known, first.noReport, first.quiet = filter{ids: []string{firstScenario}}, known{}, true, true
 	first.recheck = 0
 	silent.SetOut(io.Discard)
 	silent.SetContext(cmd.Context())
@@ -123,15 +132,26 @@ func (f *runFlags) settings() string {
 	if f.adapters.Form != "" {
 		text += "form: " + quoted(f.adapters.Form) + "\n"
 	}
-	if f.part != "" {
-		text += "suite: " + f.part + "\n"
+	for _, s := range [][2]string{{"secure", f.secure}, {"suite", f.part}, {"rung", f.rung}, {"up-to", f.upTo}} {
+		if s[1] != "" {
+			text += s[0] + ": " + s[1] + "\n"
+		}
+	}
+	if f.phase != 0 {
+		text += fmt.Sprintf("phase: %d\n", f.phase)
 	}
 	if len(f.ids) > 0 {
 		text += "id: [" + strings.Join(f.ids, ", ") + "]\n"
 	}
-	if !f.whole {
-		text += "level: must          # remove this line to also run the levels should and may\n" +
-			"tags: \"~@slow\"       # remove this line to also run slow scenarios\n"
+	if levels := strings.Join(f.levels, ", "); levels == string(reports.Must) {
+		text += "level: must          # remove this line to also run the levels should and may\n"
+	} else if levels != "" {
+		text += "level: [" + levels + "]\n"
+	}
+	if f.tags == withoutSlow {
+		text += "tags: \"~@slow\"       # remove this line to also run slow scenarios\n"
+	} else if f.tags != "" {
+		text += "tags: " + quoted(f.tags) + "\n"
 	}
 	if f.nodeTimeoutMillis != 0 {
 		text += fmt.Sprintf("node-timeout: %d\n", f.nodeTimeoutMillis)

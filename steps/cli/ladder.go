@@ -17,16 +17,15 @@ import (
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/ending"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
-	"github.com/clusterspec/clusterspec/features"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
 // ladderFlags are the flags of `clusterspec ladder`.
 type ladderFlags struct {
+	filter
 	target, secure, suite string
 	adapters              catalog.Adapters
-	part, upTo            string
 	nodeTimeoutMillis     int
 	watch, destructive    bool
 	connect               access.Flags
@@ -44,7 +43,7 @@ func Ladder(version string) *cobra.Command {
 			"compat, with --adapter. With --watch it repeats " +
 			"whenever the program changes, starting with the last failure.\n\n" +
 			"Exit codes: 0 top rung reached; 1 a failure or missing command; 3 the server did not start; 4 wrong " +
-			"command line.",
+			"command line; 5 the server is not on this machine, or nothing was selected.",
 		Example: "  clusterspec ladder --target 'exec:./my-server --port {port}' --watch\n  clusterspec ladder " +
 			"--target 'exec:./my-server --port {port} --peers {nodes} --slots {slots}'",
 		Args: cobra.NoArgs,
@@ -53,8 +52,7 @@ func Ladder(version string) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.target, "target", "", "server to test; see 'clusterspec run --help'")
 	f.adapters.Add(flags)
-	addSuite(flags, &f.part)
-	flags.StringVar(&f.upTo, "up-to", "", "last rung to test, such as 6 or redirection")
+	f.addSelection(flags)
 	flags.IntVar(&f.nodeTimeoutMillis, "node-timeout", 0, "cluster-node-timeout in milliseconds")
 	flags.BoolVar(&f.destructive, "destructive", false,
 		"allow flushing, resetting and reconfiguring a running cluster (addr:)")
@@ -69,9 +67,15 @@ func (f *ladderFlags) run(cmd *cobra.Command) error {
 		return &steps.UsageError{Reason: "--target is required, for example: clusterspec ladder --target " +
 			"'exec:./my-server --port {port}'"}
 	}
+	out := cmd.OutOrStdout()
+	if cases, err := steps.List(f.options()); err != nil {
+		return err
+	} else if len(cases) == 0 {
+		fmt.Fprintf(out, "no scenario matches %s\n", f.words())
+		return &reports.ExitError{Code: reports.ExitNothing}
+	}
 	ctx, stop := ending.Context(cmd.Context())
 	defer stop()
-	out := cmd.OutOrStdout()
 	if !f.watch {
 		_, err := f.climb(ctx, out)
 		return err
@@ -115,11 +119,13 @@ func (f *ladderFlags) runWith(
 	defer kit.Close()
 	console := reports.NewConsole(out, reports.ConsoleOptions{Quiet: true, Progress: progressOn(out, false)})
 	defer console.Say("")
-	return by(ctx, steps.Options{
-		Targets: on.targets, Names: on.names, Features: features.FS, IDs: ids, Part: f.part, TopRung: f.upTo,
-		Suite: f.suite, Seed: 1, Once: true, Destructive: f.destructive,
-		NodeTimeout: time.Duration(f.nodeTimeoutMillis) * time.Millisecond, Progress: console.Event,
-	})
+	o := f.options()
+	if ids != nil {
+		o.IDs = ids
+	}
+	o.Targets, o.Names, o.Suite, o.Seed, o.Once, o.Destructive = on.targets, on.names, f.suite, 1, true, f.destructive
+	o.NodeTimeout, o.Progress = time.Duration(f.nodeTimeoutMillis)*time.Millisecond, console.Event
+	return by(ctx, o)
 }
 
 // retest runs a scenario that failed before, and prints its result at once.
@@ -149,7 +155,11 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 	joined := report.Targets[0]
 	further := ""
 	if len(report.Results) > 0 {
-		fmt.Fprint(out, report.LadderText(joined.Name))
+		text := report.LadderText(joined.Name)
+		if f.splitsRungs() {
+			text = strings.TrimSuffix(text, "\nthe top is reached\n")
+		}
+		fmt.Fprint(out, text)
 		further = " any further"
 	}
 	if first := report.FirstWrong(joined.Name); first != nil {
@@ -157,6 +167,9 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 	}
 	if !joined.Joined {
 		fmt.Fprintf(out, "%s cannot be tested%s: %s\n", joined.Name, further, joined.Reason)
+		if !joined.Broken && len(report.Results) == 0 {
+			return failed, &reports.ExitError{Code: reports.ExitNothing}
+		}
 		return failed, &reports.ExitError{Code: reports.ExitHarness}
 	}
 	if f.part != reports.SuiteCompat && slices.ContainsFunc(report.ToBuild(joined.Name), isMeet) {
@@ -164,12 +177,21 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 			return failed, err
 		}
 	}
+	if f.splitsRungs() {
+		fmt.Fprintf(out, "\nOnly what %s selects was tested, so this earns no rung.\n", f.words())
+		return failed, exitError(report, nil)
+	}
 	reached, climbed := report.Climb(joined.Name)
 	failsIn := func(suite string) bool { return report.InSuite(joined.Name, suite).First != nil }
 	if !climbed || reached.Next.Number != 0 || slices.ContainsFunc(reports.Suites(), failsIn) {
 		return failed, &reports.ExitError{Code: reports.ExitUnexpected}
 	}
 	return failed, nil
+}
+
+// splitsRungs reports whether the selection may leave out a part of the way up.
+func (f *ladderFlags) splitsRungs() bool {
+	return len(f.ids) > 0 || len(f.levels) > 0 || f.tags != "" || f.rung != "" || f.phase != 0
 }
 
 func isMeet(missing reports.ToBuild) bool { return missing.Command == "CLUSTER MEET" }

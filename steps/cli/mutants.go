@@ -95,7 +95,7 @@ func (f *defectFlags) testMutants(cmd *cobra.Command, names []string) error {
 	if len(chosen) == 0 {
 		return &steps.UsageError{Reason: fmt.Sprintf("no mutant has %q in its name", strings.Join(names, " "))}
 	}
-	results := huntResults{dir: dir, found: reports.DefectTable{Suite: f.suite, Command: access.HideArgs(os.Args),
+	results := mutantResults{dir: dir, found: reports.DefectTable{Suite: f.suite, Command: access.HideArgs(os.Args),
 		Started: time.Now(), Target: "reference"}}
 	pending, err := results.recall(made.Build.Mutants, chosen, f.mutants.again)
 	if err != nil {

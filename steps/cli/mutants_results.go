@@ -12,8 +12,8 @@ import (
 	"github.com/clusterspec/clusterspec/steps/mutants"
 )
 
-// huntResults has the results of a run on mutants and of earlier ones into the same folder.
-type huntResults struct {
+// mutantResults has the results of a run on mutants and of earlier ones into the same folder.
+type mutantResults struct {
 	dir    string
 	found  reports.DefectTable // about the chosen mutants
 	others []reports.DefectRow // about the others, from earlier runs
@@ -21,7 +21,7 @@ type huntResults struct {
 
 // recall reads the results of earlier runs. It returns the chosen mutants that have none; with again, also those that
 // no scenario noticed.
-func (r *huntResults) recall(all, chosen []mutants.Mutant, again bool) (pending []mutants.Mutant, err error) {
+func (r *mutantResults) recall(all, chosen []mutants.Mutant, again bool) (pending []mutants.Mutant, err error) {
 	earlier, err := readEarlier(filepath.Join(r.dir, reports.FileDefectsJSON), false)
 	if err != nil || earlier == nil {
 		return chosen, err
@@ -47,13 +47,13 @@ func (r *huntResults) recall(all, chosen []mutants.Mutant, again bool) (pending 
 }
 
 // add saves a result at once, so that the next run continues after an interruption.
-func (r *huntResults) add(row reports.DefectRow) error {
+func (r *mutantResults) add(row reports.DefectRow) error {
 	r.found.Defects, r.found.Finished = append(r.found.Defects, row), time.Now()
 	return reports.WriteDefectTable(r.dir, r.all())
 }
 
 // all returns the results about all mutants, by file.
-func (r *huntResults) all() *reports.DefectTable {
+func (r *mutantResults) all() *reports.DefectTable {
 	all := r.found
 	all.Defects = slices.Concat(r.others, r.found.Defects)
 	slices.SortStableFunc(all.Defects, func(a, b reports.DefectRow) int { return strings.Compare(a.Area, b.Area) })
@@ -61,7 +61,7 @@ func (r *huntResults) all() *reports.DefectTable {
 }
 
 // print lists the chosen mutants that no scenario noticed. They are not a failure of the run.
-func (r *huntResults) print(out io.Writer) {
+func (r *mutantResults) print(out io.Writer) {
 	uncaught, all := r.found.Uncaught(), len(r.found.Defects)
 	for _, name := range uncaught {
 		why := ""

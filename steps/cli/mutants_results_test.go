@@ -8,40 +8,41 @@ import (
 	"github.com/clusterspec/clusterspec/steps/mutants"
 )
 
-// TestHuntsKeepEarlierResults expects that a hunt for some mutants keeps what earlier hunts found about others, but not
+// TestEarlierResultsAreKept expects that a run on some mutants keeps what earlier runs found about others, but not
 // about mutants that the code no longer has.
-func TestHuntsKeepEarlierResults(t *testing.T) {
+func TestEarlierResultsAreKept(t *testing.T) {
 	dir := t.TempDir()
 	all := []mutants.Mutant{{Name: "a"}, {Name: "b"}, {Name: "c"}}
-	first := huntResults{dir: dir}
-	if hunted, err := first.recall(all, all[:1], false); err != nil || len(hunted) != 1 {
-		t.Fatalf("%v, %v", hunted, err)
+	first := mutantResults{dir: dir}
+	if pending, err := first.recall(all, all[:1], false); err != nil || len(pending) != 1 {
+		t.Fatalf("%v, %v", pending, err)
 	}
 	for _, name := range []string{"a", "gone"} {
 		if err := first.add(reports.DefectRow{Name: name}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	second := huntResults{dir: dir}
-	if hunted, err := second.recall(all, all[1:], false); err != nil || len(hunted) != 2 {
-		t.Fatalf("%v, %v", hunted, err)
+	second := mutantResults{dir: dir}
+	if pending, err := second.recall(all, all[1:], false); err != nil || len(pending) != 2 {
+		t.Fatalf("%v, %v", pending, err)
 	}
 	if err := second.add(reports.DefectRow{Name: "b"}); err != nil {
 		t.Fatal(err)
 	}
-	third := huntResults{dir: dir}
-	if hunted, err := third.recall(all, all, false); err != nil || len(hunted) != 1 || hunted[0].Name != "c" {
-		t.Fatalf("%v, %v", hunted, err)
+	third := mutantResults{dir: dir}
+	if pending, err := third.recall(all, all, false); err != nil || len(pending) != 1 || pending[0].Name != "c" {
+		t.Fatalf("%v, %v", pending, err)
 	}
-	fourth := huntResults{dir: dir}
-	if hunted, err := fourth.recall(all, all, true); err != nil || len(hunted) != 3 {
-		t.Errorf("the second time, %v, %v", hunted, err)
+	fourth := mutantResults{dir: dir}
+	if pending, err := fourth.recall(all, all, true); err != nil || len(pending) != 3 {
+		t.Errorf("the second time, %v, %v", pending, err)
 	}
 	var names []string
 	for _, row := range third.all().Defects {
 		names = append(names, row.Name)
 	}
-	if slices.Sort(names); !slices.Equal(names, []string{"a", "b"}) {
+	slices.Sort(names)
+	if !slices.Equal(names, []string{"a", "b"}) {
 		t.Errorf("the results are about %q", names)
 	}
 }

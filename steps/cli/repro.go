@@ -80,7 +80,7 @@ func (f *reproFlags) run(cmd *cobra.Command) error {
 	if err := f.fill(cmd); err != nil {
 		return err
 	}
-	if err := prepareFiles(f.zip); err != nil {
+	if err := cmp.Or(checkOut(f.out), prepareFiles(f.zip)); err != nil {
 		return err
 	}
 	on, err := parseTargets([]string{f.target}, f.adapters, &f.connect)
@@ -203,7 +203,8 @@ func (f *reproFlags) fromReport(cmd *cobra.Command) error {
 	for _, x := range report.Unsettled() {
 		for _, t := range report.Targets {
 			if x.Case == f.id && x.Target == t.Name {
-				if f.target = t.Text(); t.Client != nil {
+				f.target = t.Text()
+				if t.Client != nil {
 					f.clients = []string{t.Client.Text()}
 				}
 				if !cmd.Flags().Changed("seed") {

@@ -28,7 +28,8 @@ func (f *runFlags) selectFailed(cmd *cobra.Command) error {
 	earlier, notPassed := f.known.failed, map[string]bool{}
 	var again, gone []string
 	for _, x := range earlier.Unsettled() {
-		if notPassed[x.Target] = true; !slices.Contains(again, x.Case) {
+		notPassed[x.Target] = true
+		if !slices.Contains(again, x.Case) {
 			again = append(again, x.Case)
 		}
 	}

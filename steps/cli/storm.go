@@ -181,17 +181,23 @@ func (f *stormFlags) storm(cmd *cobra.Command) error {
 }
 
 func (f *stormFlags) search(ctx context.Context, on namedTargets, output *stormOutput) (*storm.Summary, error) {
+	console := reports.NewConsole(output.console, reports.ConsoleOptions{Quiet: f.run.quiet})
 	player, err := steps.NewPlayer(ctx, steps.Options{
 		Targets: on.targets, Names: on.names, Features: features.FS, Profile: f.run.profile, Seed: f.Seed,
 		NodeTimeout: time.Duration(f.run.nodeTimeoutMillis) * time.Millisecond,
 		Suite:       f.run.suite, Command: access.HideArgs(os.Args),
 		AbsentPremises: f.run.known.declaration.AbsentPremises,
+		Progress: func(e reports.Event) {
+			if e.Waiting != nil {
+				console.Event(e)
+			}
+		},
 	}, storm.Sample)
 	if err != nil {
 		return nil, err
 	}
 	target := player.Target()
-	reports.NewConsole(output.console, reports.ConsoleOptions{Quiet: f.run.quiet}).Event(reports.Event{Target: &target})
+	console.Event(reports.Event{Target: &target})
 	f.Ended, f.Changed = output.ended, output.changed
 	return storm.Search(ctx, player, f.Options)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/writable"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
@@ -18,15 +19,25 @@ const unfinishedFile = "unfinished"
 // startReport creates the report's folder and checks that it is writable, since a run takes minutes and its result
 // would be lost. The caller calls done at the end.
 func startReport(dir string) (done func(), err error) {
-	const elsewhere = "choose another with --out, or use --no-report"
+	if err := checkOut(dir); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("creating the report folder: %w: %s", err, elsewhere)
+		return nil, fmt.Errorf("creating the report folder: %w", err)
 	}
 	file := filepath.Join(dir, unfinishedFile)
 	if err := os.WriteFile(file, []byte(time.Now().Format(time.DateTime)+"\n"), 0o644); err != nil {
-		return nil, fmt.Errorf("writing to the report folder: %w: %s", err, elsewhere)
+		return nil, fmt.Errorf("writing to the report folder: %w", err)
 	}
 	return func() { os.Remove(file) }, nil
+}
+
+// checkOut refuses a folder of --out that cannot be written.
+func checkOut(dir string) error {
+	if err := writable.Folder(dir); err != nil {
+		return &steps.UsageError{Reason: fmt.Sprintf("%v: choose another with --out", err)}
+	}
+	return nil
 }
 
 // prepareFiles creates the folders of files that are written at the end of a run, and rejects paths that cannot be
@@ -37,7 +48,11 @@ func prepareFiles(files ...string) error {
 			continue
 		}
 		err := os.MkdirAll(filepath.Dir(file), 0o755)
-		if info, _ := os.Stat(file); err == nil && info != nil && info.IsDir() {
+		switch info, missing := os.Stat(file); {
+		case err != nil:
+		case missing != nil:
+			err = writable.Folder(filepath.Dir(file))
+		case info.IsDir():
 			err = errors.New("it is a folder")
 		}
 		if err != nil {

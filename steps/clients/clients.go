@@ -43,7 +43,7 @@ type Library struct {
 	Open func(ctx context.Context, host, port string, reads Reads) (Client, error)
 }
 
-// The settings are those that the versions of Debian 12 need to survive the loss of a node (docs/clients.md).
+// The settings are those that the versions of Debian 12 need to survive the loss of a node.
 var libraries = []Library{
 	{Name: "go-redis", Missing: func() string { return "" }, Open: openGoRedis},
 	program{name: "redis-py", spec: "redis-py", isReplaced: true}.library(),

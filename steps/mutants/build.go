@@ -33,7 +33,8 @@ const mainFolder = "steps/mutants/program"
 // Rules are patterns for the files below reference/ that are mutated.
 var Rules = []string{
 	"cluster/*.go", "bus/*.go", "nodesconf/*.go", "migration/*.go", "replication/*.go", "slot/*.go",
-	"internal/engine/{redirect,redirect_reply,redirect_rules,cluster,cluster_admin,cluster_topology,migrate}.go",
+	"internal/engine/{redirect,redirect_blocked,redirect_reply,redirect_rules}.go",
+	"internal/engine/{cluster,cluster_admin,cluster_topology,migrate}.go",
 	"internal/engine/{key_expire,key_access,pubsub,multi,blocking,blocking_freeze,blocking_keys,blocking_pause}.go",
 	"internal/engine/{replication_replconf,replication_replicas,replication_role,replication_wait}.go",
 	"internal/engine/{replication,replication_fullsync,replication_propagate}.go", "node/{migrations,role,upstream}.go",

@@ -62,9 +62,9 @@ func endOf(m *Mutant, tested *reports.DefectRow) (end, why string) {
 	return endUntested, ""
 }
 
-// TryFirst reads the lists of an earlier hunt. Each mutant will first meet the scenario that noticed it then, if that
-// still exists.
-func (b *Build) TryFirst(dir string, there []string) error {
+// TryFirst reads the lists of an earlier run. Each mutant is tested first with the scenario that noticed it then, if
+// that is still among the ids.
+func (b *Build) TryFirst(dir string, ids []string) error {
 	lists, err := filepath.Glob(filepath.Join(dir, "*.csv"))
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (b *Build) TryFirst(dir string, there []string) error {
 		}
 		folder := strings.TrimSuffix(filepath.Base(list), ".csv")
 		for _, row := range rows {
-			if row[2] == endNoticed && slices.Contains(there, row[3]) {
+			if row[2] == endNoticed && slices.Contains(ids, row[3]) {
 				b.noticedBy[folder+"/"+row[0]+" "+row[1]] = row[3]
 			}
 		}

@@ -195,7 +195,7 @@ func removeDir(dir string) error {
 // findImage pulls the image if it is not there. It never uses another one instead.
 func (t *Target) findImage(ctx context.Context, e *engine) (*image, error) {
 	if t.image == packedName {
-		return e.createContainer(ctx)
+		return e.buildPacked(ctx)
 	}
 	return e.imageOrPull(ctx, t.image, t.env.PullTimeout)
 }

@@ -51,14 +51,14 @@ func Pack(ctx context.Context) (name string, err error) {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, e.close()) }()
-	if _, err = e.createContainer(ctx); err != nil {
+	if _, err = e.buildPacked(ctx); err != nil {
 		return "", err
 	}
 	version, err := packedVersion(ctx)
 	return packedRepository + ":" + version, err
 }
 
-func (e *engine) createContainer(ctx context.Context) (*image, error) {
+func (e *engine) buildPacked(ctx context.Context) (*image, error) {
 	if err := CanPack(); err != nil {
 		return nil, err
 	}

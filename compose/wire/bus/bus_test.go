@@ -112,7 +112,8 @@ func TestLog(t *testing.T) {
 	if voter, epoch, found := l.DoubleVote(); !found || voter != alice || epoch != 7 {
 		t.Errorf("the second vote was missed: %s, %d", voter, epoch)
 	}
-	if l.Clear(); len(l.All()) != 0 {
+	l.Clear()
+	if len(l.All()) != 0 {
 		t.Error("it was not cleared")
 	}
 }

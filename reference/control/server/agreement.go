@@ -122,7 +122,8 @@ func (a *agreement) write(ctx context.Context, ready raft.Ready) bool {
 		}
 		err := a.store.Save(ready)
 		a.mu.Lock()
-		if a.failure = err; err == nil {
+		a.failure = err
+		if err == nil {
 			return true
 		}
 		a.until.Store(0)
@@ -162,7 +163,8 @@ func (a *agreement) expect() (mark uint64, result <-chan consensus.Result, forge
 	mark, waiter := rand.Uint64(), make(chan consensus.Result, 1)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.waiting[mark] = waiter; a.failure != nil {
+	a.waiting[mark] = waiter
+	if a.failure != nil {
 		waiter <- consensus.Result{Err: fmt.Errorf("the journal cannot be written: %w", a.failure)}
 		delete(a.waiting, mark)
 	}

@@ -276,7 +276,11 @@ func (c *Controller) failover(ctx context.Context, in *struct {
 // byRecency compares replicas. The offset of one without a link may be that of other data.
 func byRecency(a, b *topology.Member) int {
 	rank := func(m *topology.Member) []int64 {
-		return []int64{map[bool]int64{true: 1}[m.Stats.LinkUp], min(m.Stats.Keys, 1), m.Stats.Offset}
+		var linked int64
+		if m.Stats.LinkUp {
+			linked = 1
+		}
+		return []int64{linked, min(m.Stats.Keys, 1), m.Stats.Offset}
 	}
 	return slices.Compare(rank(a), rank(b))
 }

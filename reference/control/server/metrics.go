@@ -37,7 +37,12 @@ func (m metrics) Collect(out chan<- prometheus.Metric) {
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 	}
-	flag := map[bool]float64{true: 1}
+	flag := func(set bool) float64 {
+		if set {
+			return 1
+		}
+		return 0
+	}
 	seen := m.controller.nodes.last()
 	info := infoOf(seen)
 	nodes := map[[2]string]int{}
@@ -58,7 +63,7 @@ func (m metrics) Collect(out chan<- prometheus.Metric) {
 	}
 	gauge(openMetric, float64(info.SlotsOpen))
 	gauge(unassignedMetric, float64(seen.Unassigned().Count()))
-	gauge(agreeMetric, flag[info.Agree])
+	gauge(agreeMetric, flag(info.Agree))
 	operations := map[[2]string]int{}
 	migrated := int64(0)
 	all, _ := m.controller.agreement.operations()
@@ -70,7 +75,7 @@ func (m metrics) Collect(out chan<- prometheus.Metric) {
 		gauge(operationsMetric, float64(count), kind[0], kind[1])
 	}
 	gauge(migratedMetric, float64(migrated))
-	gauge(leaderMetric, flag[m.controller.agreement.leads()])
+	gauge(leaderMetric, flag(m.controller.agreement.leads()))
 	m.controller.agreement.read(func(j *journal.Journal) { gauge(indexMetric, float64(j.Index)) })
 }
 

@@ -66,7 +66,8 @@ func (n *nodes) look(ctx context.Context) (*sight, error) {
 			s.Copies[answer.View.Self] = sinceElection(answer, before, s.ended)
 			continue
 		}
-		if troubles = append(troubles, answer.Trouble); answers[i].View != nil && before.expects(n, answer.Address) {
+		troubles = append(troubles, answer.Trouble)
+		if answers[i].View != nil && before.expects(n, answer.Address) {
 			s.strangers = append(s.strangers, answer.Trouble)
 		}
 	}

@@ -135,7 +135,8 @@ func TestVersionsThatCannotReadEachOther(t *testing.T) {
 // risks returns the risks of an operation as lines.
 func (x *trial) risks(spec journal.Spec, seen *topology.Cluster) (text string) {
 	var found work.Findings
-	if x.follow(work.Examine(spec, seen, &found)); found.Err != nil {
+	x.follow(work.Examine(spec, seen, &found))
+	if found.Err != nil {
 		x.t.Fatal(found.Err)
 	}
 	for _, risk := range found.Risks {

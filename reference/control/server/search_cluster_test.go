@@ -148,7 +148,8 @@ func (s *scene) form(epoch int, shards ...[]*machine) {
 
 func (s *scene) start(a *machine, options ...string) {
 	s.stage.with(func(nodes *storm.Stage) {
-		if a.isDown = false; !nodes.Runs(a.port) {
+		a.isDown = false
+		if !nodes.Runs(a.port) {
 			nodes.Start(a.port, append(slices.Clone(a.options), options...)...)
 		}
 	})

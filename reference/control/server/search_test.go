@@ -140,7 +140,8 @@ func try(t *testing.T, op operation, d damage, moment int, force bool) (steps in
 func (s *search) operate(c *controlled, requests []request, force bool) (completed bool) {
 	for _, r := range requests {
 		op, refusal := c.request(r, map[bool]string{true: "force=true"}[force])
-		if completed = false; refusal != "" {
+		completed = false
+		if refusal != "" {
 			continue
 		}
 		if !s.accepted.Swap(true) && s.moment == 0 {
@@ -228,7 +229,8 @@ func (s *search) probe(a *machine) {
 		}
 		began := time.Now()
 		_, _ = s.ask(a, "DEL {b}probe")
-		if _, _ = s.ask(a, "DEL {c}probe"); time.Since(began) > usual && s.untouched(a) {
+		_, _ = s.ask(a, "DEL {c}probe")
+		if time.Since(began) > usual && s.untouched(a) {
 			total += time.Since(began)
 			s.blocked.Store(max(s.blocked.Load(), int64(total)))
 		}

@@ -45,7 +45,8 @@ func (p *pace) openKeys() int {
 
 // limit keeps a MIGRATE to a tenth of a second at the user's rate.
 func (p *pace) limit(keys int) {
-	if p.keysAtOnce = keys; p.rate > 0 {
+	p.keysAtOnce = keys
+	if p.rate > 0 {
 		p.keysAtOnce = min(keys, max(1, p.rate/10))
 	}
 }
@@ -108,7 +109,8 @@ func (w *worker) moveSomeKeys(l *lane, database int, slots topology.Slots) (empt
 		if err != nil {
 			return emptied, err
 		}
-		if emptied = emptied.Or(done); w.defect == keysLeftBehind {
+		emptied = emptied.Or(done)
+		if w.defect == keysLeftBehind {
 			return slots, nil
 		}
 		listed = slices.DeleteFunc(listed, func(t transfer) bool { return l.stuck.Has(t.slot) })

@@ -52,7 +52,8 @@ func (w *worker) untilDone(try func() (done bool, err error)) error {
 		}
 		advice, hopeless := advise(err)
 		if errors.As(err, new(*stuckKey)) {
-			if failedKeys++; migrated != w.op.KeysMigrated {
+			failedKeys++
+			if migrated != w.op.KeysMigrated {
 				failedKeys, migrated = 1, w.op.KeysMigrated
 			}
 			hopeless = hopeless || failedKeys >= keyTries

@@ -357,15 +357,20 @@ func (e *examiner) readable(from, to *topology.Member) {
 	if written > read || read >= valkeyFormat && written > lastCommonFormat && written < valkeyFormat {
 		e.risk("version", "%s (%s) cannot read the RDB format of %s (%s)", to.Address, to.Stats.Version, from.Address,
 			from.Stats.Version)
-	} else if newer := rule.Release(from.Stats.Version); newer > lastKnown[isValkey(from)] &&
+	} else if newer := rule.Release(from.Stats.Version); newer > lastKnown(from) &&
 		(isValkey(from) != isValkey(to) || newer > rule.Release(to.Stats.Version)) {
 		e.risk(rule.Unchecked, "%s (%s) may not read the RDB format of %s (%s), a release that this controller "+
 			"does not know", to.Address, to.Stats.Version, from.Address, from.Stats.Version)
 	}
 }
 
-// lastKnown has the last releases of Redis and of Valkey whose format is known.
-var lastKnown = map[bool]int{false: 808, true: 901}
+// lastKnown returns the last release of a node's project, Redis or Valkey, whose format is known.
+func lastKnown(n *topology.Member) int {
+	if isValkey(n) {
+		return 901
+	}
+	return 808
+}
 
 const (
 	lastCommonFormat = 11 // the last RDB version that Redis and Valkey share

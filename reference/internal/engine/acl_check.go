@@ -303,7 +303,8 @@ func (e *Engine) keepKnown(before *acl.User) {
 		if next == nil {
 			continue // closeDeletedUsers closes it
 		}
-		if s.user = next; next == old {
+		s.user = next
+		if next == old {
 			old = before
 		}
 		if !s.closing && !next.KeepsChannels(old) && !s.subscriptionsAllowed() {

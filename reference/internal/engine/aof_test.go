@@ -226,7 +226,8 @@ func TestShutdownBeforeTheFirstBase(t *testing.T) {
 	if b.host.down || !b.Ending() {
 		t.Errorf("after a signal: it has ended: %v, is ending: %v", b.host.down, b.Ending())
 	}
-	if b.do(s, "SHUTDOWN", "FORCE"); !b.host.down {
+	b.do(s, "SHUTDOWN", "FORCE")
+	if !b.host.down {
 		t.Error("FORCE does not end it")
 	}
 }

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
@@ -87,21 +86,6 @@ func (e *Engine) recheckKeys(s *Session) {
 		e.waits.ready = append(e.waits.ready, readyKey{s.database, string(key)})
 	}
 	e.in(s.database, func() { s.wait.recheckAt = s.wait.keys.again() })
-}
-
-// unblockAll unblocks clients with an error, because we became a replica or follow another primary. In a cluster, those
-// that wait for keys are redirected instead, and readers that we still serve go on waiting.
-func (e *Engine) unblockAll() {
-	for _, s := range append([]*Session(nil), e.blocked...) {
-		if s.wait.stays || e.Defects.Has(defect.WaitOutlivesRole) && s.wait.keys == nil ||
-			e.Defects.Has(defect.WaitersOutliveRole) && s.wait.keys != nil {
-			continue
-		}
-		if e.Cluster != nil && s.wait.keys != nil && (e.redirectWait(s) || !s.wait.keys.cmd.Flags.Has(Write)) {
-			continue
-		}
-		e.dismiss(s)
-	}
 }
 
 // dismiss ends a wait with an error, and closes the session.

@@ -9,7 +9,6 @@ import (
 	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
-	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // Clients blocked on keys. They are served after the request or transaction that changed the key, in the order in which
@@ -226,88 +225,10 @@ func (e *Engine) allKeysChanged() {
 	}
 }
 
-// waitCheckPeriod is how often to check that this node still serves the keys that clients are blocked on.
-const waitCheckPeriod = clock.Millis(1000)
-
 // waitDeadline returns when Tick is due for clients blocked on keys (mono).
 func (e *Engine) waitDeadline() clock.Millis {
 	if len(e.waits.ready) > 0 { // a key changed outside a request
 		return e.Now.Mono
 	}
 	return e.waitCheckDeadline()
-}
-
-// waitCheckDeadline returns when the next such check is due (mono).
-func (e *Engine) waitCheckDeadline() clock.Millis {
-	if len(e.waits.sessions) == 0 || e.Cluster == nil {
-		return Never
-	}
-	return e.waits.lastCheck + waitCheckPeriod
-}
-
-// redirectWaits redirects clients blocked on keys that this node no longer serves
-// (clusterRedirectBlockedClientIfNeeded).
-func (e *Engine) redirectWaits() {
-	if e.Now.Mono < e.waitCheckDeadline() || e.Defects.Has(defect.WaitsForever) ||
-		e.replica && e.Defects.Has(defect.WaitersOutliveRole) {
-		return
-	}
-	e.waits.lastCheck = e.Now.Mono
-	for _, s := range append([]*Session(nil), e.blocked...) {
-		if s.wait.keys != nil && (s.wait.keys.cmd.Name == "blpop" || !e.Defects.Has(defect.OnlyListsSentOn)) {
-			e.redirectWait(s)
-		}
-	}
-}
-
-// redirectOtherSlots implements the defect that unblocks clients of other slots too.
-func (e *Engine) redirectOtherSlots(gone *slot.Set) {
-	if !e.Defects.Has(defect.AllWaitersGo) {
-		return
-	}
-	for _, s := range append([]*Session(nil), e.blocked...) {
-		if s.wait.keys != nil && !gone.Has(e.SlotOf(s.wait.keys.keys[0])) {
-			s.lateReply().Error(errUnblocked)
-			e.Unblock(s)
-		}
-	}
-}
-
-// redirectWait redirects a blocked session if its keys are no longer served here, and reports whether it did.
-func (e *Engine) redirectWait(s *Session) bool {
-	if e.Cluster == nil {
-		return false
-	}
-	to := e.routeWait(s)
-	if to.verdict == serveHere {
-		return false
-	}
-	caller := e.caller
-	e.caller = s
-	defer func() { e.caller = caller }()
-	e.redirect(e.newCall(s, s.wait.keys.cmd, s.wait.keys.Args), to)
-	if e.Defects.Has(defect.BlockedTwice) {
-		e.redirect(e.newCall(s, s.wait.keys.cmd, s.wait.keys.Args), to)
-	}
-	e.Unblock(s)
-	return true
-}
-
-// routeWait decides whether a blocked session has to be redirected. If the cluster is down, no write will unblock it;
-// an importing slot will be ours.
-func (e *Engine) routeWait(s *Session) destination {
-	m, at := e.Cluster, e.SlotOf(s.wait.keys.keys[0])
-	owner := m.Owner(at)
-	switch {
-	case !m.Up() && !e.Defects.Has(defect.WaitersMissDownCluster):
-		return destination{verdict: clusterDown}
-	case owner == m.Myself() || m.Importing(at) != nil && !e.Defects.Has(defect.ImportersWaitNot):
-		return destination{}
-	case owner != nil && owner == m.Myself().Primary && s.ReadOnly && !s.wait.keys.cmd.Flags.Has(Write) &&
-		!e.Defects.Has(defect.BlockedReadersRedirected):
-		return destination{}
-	case owner == nil:
-		return destination{verdict: slotUnserved}
-	}
-	return destination{moved, at, owner}
 }

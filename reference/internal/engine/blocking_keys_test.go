@@ -32,7 +32,8 @@ func TestWaitsEnd(t *testing.T) {
 				len(b.blocked))
 		}
 		b.BecomePrimary()
-		if b.do(b.client(), "RPUSH", "{t}a", "y"); b.do(b.client(), "LLEN", "{t}a") != ":1\r\n" {
+		b.do(b.client(), "RPUSH", "{t}a", "y")
+		if b.do(b.client(), "LLEN", "{t}a") != ":1\r\n" {
 			t.Errorf("%s: an element was taken for nobody", name)
 		}
 	}

@@ -100,7 +100,8 @@ func TestPausedExpiryHidesButDoesNotDelete(t *testing.T) {
 		t.Errorf("the next Tick is due in %d ms, not at the end of the pause", got)
 	}
 	b.ResumeWrites()
-	if b.do(b.client(), "GET", "k"); b.DB.Len() != 0 {
+	b.do(b.client(), "GET", "k")
+	if b.DB.Len() != 0 {
 		t.Error("the key should be deleted after the pause")
 	}
 }

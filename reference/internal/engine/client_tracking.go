@@ -209,7 +209,8 @@ func (e *Engine) untrack(s *Session) {
 	e.caches.clients--
 	for _, prefix := range s.tracking.prefixes {
 		a := e.caches.prefixes[prefix]
-		if delete(a.clients, s); len(a.clients) == 0 {
+		delete(a.clients, s)
+		if len(a.clients) == 0 {
 			delete(e.caches.prefixes, prefix)
 		}
 	}

@@ -83,6 +83,7 @@ func (t *clientView) ip(p *cluster.Peer) string {
 }
 
 // endpoint returns a node's endpoint in MOVED, ASK, CLUSTER SLOTS and CLUSTER SHARDS (cluster-preferred-endpoint-type).
+// See ADDRESS-3.
 func (t *clientView) endpoint(p *cluster.Peer) string {
 	switch {
 	case t.endpoints == endpointUnknown:

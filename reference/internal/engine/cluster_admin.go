@@ -360,7 +360,7 @@ func failover(c *Call, m *cluster.Machine) {
 }
 
 // saveConfig replies when nodes.conf is durable. In a transaction it cannot block, and need not: the node writes the
-// file before it sends the replies.
+// file before it sends the replies. See CONF-4.
 func (c coreCall) saveConfig(_ *cluster.Machine) {
 	c.Host.SaveClusterConfig(c.Session)
 	if c.InTransaction {

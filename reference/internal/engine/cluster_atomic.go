@@ -123,7 +123,7 @@ func (e *Engine) sendCommand(to *Session, words ...string) {
 	e.sends(to)
 }
 
-// failMove ends a migration with an error.
+// failMove ends a migration with an error. See ATOMIC-4.
 func (e *Engine) failMove(m *slotMove, trouble string) { e.endMove(m, migration.Failed, trouble) }
 
 // endMove ends a migration. The slot table decides who owns the slots; the target deletes the keys of those it does not
@@ -157,7 +157,7 @@ func (e *Engine) endMove(m *slotMove, as migration.State, trouble string) {
 }
 
 // lostMove handles the end of one of a migration's connections. Once the target may take over, only the slot table
-// shows the result.
+// shows the result. See ATOMIC-9, ATOMIC-10.
 func (e *Engine) lostMove(s *Session) {
 	m := s.move
 	s.move = nil
@@ -203,7 +203,8 @@ func (e *Engine) tickMoves() {
 		case !m.Decided() && e.Now.Wall-m.Heard > silence:
 			e.failMove(m, "Timed out after too long with no interaction")
 		case e.Now.Mono >= m.nextKeepalive:
-			if m.nextKeepalive = e.Now.Mono + keepalivePeriod; m.Side == migration.Puller {
+			m.nextKeepalive = e.Now.Mono + keepalivePeriod
+			if m.Side == migration.Puller {
 				m.nextKeepalive = e.Now.Mono + ackPeriod // the source pauses writes depending on our offset
 			}
 			e.sendKeepalive(m)
@@ -312,7 +313,7 @@ func (e *Engine) abandonMoves() {
 	}
 }
 
-// setSlotError returns the error of CLUSTER SETSLOT for a slot in a migration.
+// setSlotError returns the error of CLUSTER SETSLOT for a slot in a migration. See ATOMIC-3.
 func (m *slotMove) setSlotError() string {
 	if m.Side.Gives() {
 		return "ERR Slot export in progress."

@@ -10,7 +10,7 @@ import (
 // The target's part of an atomic migration. The keys are in the keyspace from the start, but hidden from clients, and
 // our replicas receive them in the stream. So nothing has to be copied when the slots become ours.
 
-// beginReceiving hides the slots and deletes old keys in them.
+// beginReceiving hides the slots and deletes old keys in them. See ATOMIC-6.
 func (e core) beginReceiving(m *slotMove) {
 	if m.Side != migration.Watcher {
 		e.DropSlots(&m.Slots) // keys left by an earlier owner
@@ -68,7 +68,7 @@ func wordOfMove(args [][]byte) (word string, ok bool) {
 }
 
 // carryOut executes a command of the source and propagates it. An error ends the migration, because the data sets would
-// differ.
+// differ. See ATOMIC-11, ATOMIC-14.
 func (e core) carryOut(m *slotMove, args [][]byte) {
 	e.BeginWork()
 	s := &e.arriving

@@ -120,7 +120,7 @@ func readSlots(words [][]byte, command string) (*slot.Set, string) {
 	return slots, ""
 }
 
-// mayPull returns why slots cannot be migrated, or an empty text. Both sides check it.
+// mayPull returns why slots cannot be migrated, or an empty text. Both sides check it. See ATOMIC-2.
 func (e *Engine) mayPull(m *cluster.Machine, slots *slot.Set) string {
 	importing, migrating := m.AnyOpen()
 	switch {

@@ -104,7 +104,7 @@ func (e core) copyDeadline(m *slotMove) clock.Millis {
 	return e.Now.Mono
 }
 
-// followChange sends a change to the target of its slot. Commands without keys are not sent.
+// followChange sends a change to the target of its slot. Commands without keys are not sent. See ATOMIC-5, ATOMIC-7.
 func (e core) followChange(args [][]byte) {
 	cmd, _ := table.lookup(args)
 	if cmd == nil {

@@ -177,6 +177,7 @@ func readRanges(m *cluster.Machine, args [][]byte, i int, move *slotMove) (next 
 }
 
 // maySend returns why slots cannot be migrated, or an empty text. chosen has the slots of the same request.
+// See ATOMIC-2.
 func (e *Engine) maySend(m *cluster.Machine, move *slotMove, chosen *slot.Set) string {
 	for _, r := range move.Ranges {
 		for n := int(r.From); n <= int(r.To); n++ {

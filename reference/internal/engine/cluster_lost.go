@@ -38,7 +38,8 @@ func (e *Engine) dropLost() {
 			lost.Add(s)
 		}
 	}
-	if e.role.lost = nil; !lost.Empty() {
+	e.role.lost = nil
+	if !lost.Empty() {
 		e.DropSlots(&lost)
 	}
 }

@@ -106,7 +106,7 @@ func (e core) ownedRanges(m *cluster.Machine) []ownedRange {
 	return ranges
 }
 
-// writeSlots writes CLUSTER SLOTS: each range with its owner and those replicas that have data.
+// writeSlots writes CLUSTER SLOTS: each range with its owner and those replicas that have data. See SLOTS-1, SLOTS-2.
 func (e core) writeSlots(w *resp.Writer, m *cluster.Machine) {
 	ranges := e.ownedRanges(m)
 	w.Array(len(ranges))
@@ -189,7 +189,7 @@ func (e core) appendHealth(b []byte, p *cluster.Peer) []byte {
 	return append(b, "\r\n$6\r\nhealth\r\n$6\r\nonline\r\n"...)
 }
 
-// writeShards writes CLUSTER SHARDS. As in Redis 7.2, a shard is the set of nodes with the same shard id.
+// writeShards writes CLUSTER SHARDS. As in Redis 7.2, a shard is the set of nodes with the same shard id. See SHARDS-1.
 func (e core) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine) {
 	var order []bus.NodeID
 	members := make(map[bus.NodeID][]*cluster.Peer)

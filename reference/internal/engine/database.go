@@ -59,7 +59,8 @@ func (e *Engine) isSingle() bool {
 func (e *Engine) each(yield func(number int) bool) {
 	before := e.selected
 	for i := 0; i < len(e.databases); i++ {
-		if e.Select(e.databases[i].number); !yield(e.selected) {
+		e.Select(e.databases[i].number)
+		if !yield(e.selected) {
 			break
 		}
 	}

@@ -130,7 +130,8 @@ func TestClusterDatabases(t *testing.T) {
 	b.do(c, "SET", "{t}b", "1")
 	var slots slot.Set
 	slots.Add(15891)
-	if b.GiveUpSlots(&slots); b.Keys() != 0 {
+	b.GiveUpSlots(&slots)
+	if b.Keys() != 0 {
 		t.Errorf("%d keys are left of a slot that was given up", b.Keys())
 	}
 }

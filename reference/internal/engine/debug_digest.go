@@ -166,10 +166,12 @@ func (d *digest) field(name, value []byte, expires bool) {
 
 // ScoreText formats a score as %.17g, or with the fewest digits needed.
 func ScoreText(score float64, short bool) []byte {
-	if math.IsInf(score, 0) {
-		return []byte(map[bool]string{false: "inf", true: "-inf"}[score < 0])
-	}
-	if short {
+	switch {
+	case math.IsInf(score, 1):
+		return []byte("inf")
+	case math.IsInf(score, -1):
+		return []byte("-inf")
+	case short:
 		return resp.AppendDecimal(nil, score)
 	}
 	return strconv.AppendFloat(nil, score, 'g', 17, 64)

@@ -204,3 +204,16 @@ func endsInError(replies []byte) bool {
 	line := bytes.TrimSuffix(replies, []byte("\r\n"))
 	return bytes.HasPrefix(line[bytes.LastIndexByte(line, '\n')+1:], []byte{'-'})
 }
+
+// redirectOtherSlots implements the defect that unblocks clients of other slots too.
+func (e *Engine) redirectOtherSlots(gone *slot.Set) {
+	if !e.Defects.Has(defect.AllWaitersGo) {
+		return
+	}
+	for _, s := range append([]*Session(nil), e.blocked...) {
+		if s.wait.keys != nil && !gone.Has(e.SlotOf(s.wait.keys.keys[0])) {
+			s.lateReply().Error(errUnblocked)
+			e.Unblock(s)
+		}
+	}
+}

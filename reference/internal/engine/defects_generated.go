@@ -19,12 +19,15 @@ import (
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/migration"
 	"github.com/clusterspec/clusterspec/reference/rdb"
+	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
 // Apply runs a command from our primary. It has no reply and is not propagated, because the node relays the stream
 // unchanged.
+//
+// The rule is in dispatch.go.
 func (e *Engine) Apply(args [][]byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.Apply(args)
@@ -45,9 +48,13 @@ func (e *Engine) twinOfApply(args [][]byte) {
 }
 
 // ConfigSaved replies to CLUSTER SAVECONFIG.
+//
+// The rule is in cluster_admin.go.
 func (e *Engine) ConfigSaved(s *Session, err error) { core{e}.ConfigSaved(s, err) }
 
-// DropSlots deletes the keys of slots that another node has taken, and propagates that (delKeysInSlot).
+// DropSlots deletes the keys of slots that another node has taken, and propagates that (delKeysInSlot). See CLAIM-8.
+//
+// The rule is in migrate.go.
 func (e *Engine) DropSlots(slots *slot.Set) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.DropSlots(slots)
@@ -73,6 +80,8 @@ func (e *Engine) twinOfDropSlots(slots *slot.Set) {
 }
 
 // Execute runs a client's request. args are valid during the call only.
+//
+// The rule is in dispatch.go.
 func (e *Engine) Execute(s *Session, args [][]byte) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.Execute(s, args)
@@ -88,6 +97,8 @@ func (e *Engine) twinOfExecute(s *Session, args [][]byte) Status {
 }
 
 // ExecutePrepared runs a request that was parsed by Prepare.
+//
+// The rule is in dispatch.go.
 func (e *Engine) ExecutePrepared(s *Session, r *Request) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.ExecutePrepared(s, r)
@@ -144,6 +155,8 @@ func (e *Engine) twinOfExecutePrepared(s *Session, r *Request) Status {
 }
 
 // GiveUpSlots hides the keys of slots that another node owns now, and deletes them in steps.
+//
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) GiveUpSlots(slots *slot.Set) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.GiveUpSlots(slots)
@@ -190,6 +203,9 @@ func (e *Engine) twinOfGiveUpSlots(slots *slot.Set) {
 
 // Migrated ends MIGRATE: it deletes the keys that the target has acknowledged, with one propagated command, and replies
 // to the client. If we became a replica meanwhile, it deletes nothing, as the keys belong to our primary.
+// See MOVE-1, MOVE-2, MIGRATE-8.
+//
+// The rule is in migrate.go.
 func (e *Engine) Migrated(job *migration.Job) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.Migrated(job)
@@ -229,8 +245,28 @@ func (e *Engine) twinOfMigrated(job *migration.Job) {
 	e.Unblock(s)
 }
 
+// PingReplicas sends PING to replicas. It does nothing on a replica, which relays its primary's pings, and while writes
+// are paused, as the offset must not grow.
+//
+// The rule is in replication_replicas.go.
+func (e *Engine) PingReplicas() {
+	if e.Defects == (defect.Set{}) {
+		core{e}.PingReplicas()
+	} else {
+		e.twinOfPingReplicas()
+	}
+}
+
+func (e *Engine) twinOfPingReplicas() {
+	if !e.replica && len(e.replicas) > 0 && (!e.pauses.stopWrites() || e.Defects.Has(defect.PingsInHandover)) {
+		e.tellReplicas([]byte("ping"))
+	}
+}
+
 // Prepare looks up the commands of a batch of requests, and prefetches the memory of their keys. So a pipeline waits
 // for the memory once, not for every request.
+//
+// The rule is in request.go.
 func (e *Engine) Prepare(requests []Request) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.Prepare(requests)
@@ -261,6 +297,8 @@ func (e *Engine) twinOfPrepare(requests []Request) {
 }
 
 // Replay runs a command of the append-only file. After an error, the rest of the file cannot be applied.
+//
+// The rule is in dispatch.go.
 func (e *Engine) Replay(args [][]byte) error {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.Replay(args)
@@ -276,6 +314,8 @@ func (e *Engine) twinOfReplay(args [][]byte) error {
 
 // ReplayInParts is Replay for a command that is not part of a transaction. If it is a long script, it is paused: once
 // RunsScript returns false, call Replayed.
+//
+// The rule is in dispatch.go.
 func (e *Engine) ReplayInParts(args [][]byte) error {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.ReplayInParts(args)
@@ -295,9 +335,13 @@ func (e *Engine) twinOfReplayInParts(args [][]byte) error {
 }
 
 // Replayed returns the result of ReplayInParts for a script that was paused.
+//
+// The rule is in dispatch.go.
 func (e *Engine) Replayed(args [][]byte) error { return core{e}.Replayed(args) }
 
 // SlotOf returns the slot of a key.
+//
+// The rule is in redirect.go.
 func (e *Engine) SlotOf(key []byte) slot.Slot {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.SlotOf(key)
@@ -313,6 +357,26 @@ func (e *Engine) twinOfSlotOf(key []byte) slot.Slot {
 	return slot.Of(key)
 }
 
+// The rule is in replication_fullsync.go.
+func (e *Engine) announceFullSync(s *Session) {
+	if e.Defects == (defect.Set{}) {
+		core{e}.announceFullSync(s)
+	} else {
+		e.twinAnnounceFullSync(s)
+	}
+}
+
+func (e *Engine) twinAnnounceFullSync(s *Session) {
+	if !s.following.announced.Silent {
+		if e.Defects.Has(defect.OffsetOfRequest) {
+			s.Reply.Simple(fmt.Sprintf("FULLRESYNC %s %d", e.Source.ID(), s.following.wrong.askedAt))
+			return
+		}
+		s.Reply.Simple(fmt.Sprintf("FULLRESYNC %s %d", e.Source.ID(), e.Source.Offset()))
+	}
+}
+
+// The rule is in cluster_topology.go.
 func (e *Engine) appendHealth(b []byte, p *cluster.Peer) []byte {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.appendHealth(b, p)
@@ -338,6 +402,7 @@ func (e *Engine) twinAppendHealth(b []byte, p *cluster.Peer) []byte {
 	return append(b, "\r\n$6\r\nhealth\r\n$6\r\nonline\r\n"...)
 }
 
+// The rule is in redirect_reply.go.
 func (e *Engine) appendRedirect(w *resp.Writer, word string, to destination) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.appendRedirect(w, word, to)
@@ -366,6 +431,7 @@ func (e *Engine) twinAppendRedirect(w *resp.Writer, word string, to destination)
 	w.Buf = append(b, '\r', '\n')
 }
 
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) beginCopy(m *slotMove) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.beginCopy(m)
@@ -387,6 +453,7 @@ func (e *Engine) twinBeginCopy(m *slotMove) {
 	e.followLeaving()
 }
 
+// The rule is in cluster_atomic_receive.go.
 func (e *Engine) beginReceiving(m *slotMove) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.beginReceiving(m)
@@ -404,6 +471,7 @@ func (e *Engine) twinBeginReceiving(m *slotMove) {
 	}
 }
 
+// The rule is in cluster_atomic_receive.go.
 func (e *Engine) carryOut(m *slotMove, args [][]byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.carryOut(m, args)
@@ -431,8 +499,10 @@ func (e *Engine) twinCarryOut(m *slotMove, args [][]byte) {
 	}
 }
 
+// The rule is in cluster_atomic_receive.go.
 func (e *Engine) catchUp(m *slotMove) { core{e}.catchUp(m) }
 
+// The rule is in dispatch.go.
 func (e *Engine) conclude(c *Call) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.conclude(c)
@@ -460,8 +530,10 @@ func (e *Engine) twinConclude(c *Call) {
 	}
 }
 
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) copyDeadline(m *slotMove) clock.Millis { return core{e}.copyDeadline(m) }
 
+// The rule is in redirect_reply.go.
 func (e *Engine) countRejected(c *Call, mark int) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.countRejected(c, mark)
@@ -490,6 +562,7 @@ func (e *Engine) twinCountRejected(c *Call, mark int) Status {
 	return Done
 }
 
+// The rule is in migrate.go.
 func (e *Engine) deleteMoved(keys [][]byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.deleteMoved(keys)
@@ -520,6 +593,25 @@ func (e *Engine) twinDeleteMoved(keys [][]byte) {
 	}
 }
 
+// The rule is in replication_fullsync.go.
+func (e *Engine) describeKeys(w *rdb.Writer) {
+	if e.Defects == (defect.Set{}) {
+		core{e}.describeKeys(w)
+	} else {
+		e.twinDescribeKeys(w)
+	}
+}
+
+func (e *Engine) twinDescribeKeys(w *rdb.Writer) {
+	e.describeHistory(w)
+	e.describeOpenSlots(w)
+	e.describeImports(w)
+	if !e.Defects.Has(defect.FunctionsNotCopied) {
+		e.writeLibraries(w)
+	}
+}
+
+// The rule is in dispatch.go.
 func (e *Engine) dispatch(s *Session, r *Request) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.dispatch(s, r)
@@ -643,10 +735,13 @@ func (e *Engine) twinDispatch(s *Session, r *Request) Status {
 	return status
 }
 
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) dropSome() { core{e}.dropSome() }
 
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) droppingDeadline() clock.Millis { return core{e}.droppingDeadline() }
 
+// The rule is in migrate.go.
 func (e *Engine) dumpMoving(reader rdb.Family) func(dst, key []byte) (payload []byte, expireAt clock.Millis, ok bool) {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.dumpMoving(reader)
@@ -670,6 +765,25 @@ func (e *Engine) twinDumpMoving(reader rdb.Family) func(dst, key []byte) (payloa
 	}
 }
 
+// The rule is in replication_fullsync.go.
+func (e *Engine) endFullSync(s *Session) {
+	if e.Defects == (defect.Set{}) {
+		core{e}.endFullSync(s)
+	} else {
+		e.twinEndFullSync(s)
+	}
+}
+
+func (e *Engine) twinEndFullSync(s *Session) {
+	link := s.Replica
+	link.full.forget(s)
+	link.full, link.taken, link.Online = nil, 0, true
+	e.loseHeldStream(s)
+	e.FeedReplica(s, e.Source.Offset())
+	e.sends(s)
+}
+
+// The rule is in dispatch.go.
 func (e *Engine) endsAsking(s *Session, r *Request) bool {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.endsAsking(s, r)
@@ -695,6 +809,7 @@ func (e *Engine) twinEndsAsking(s *Session, r *Request) bool {
 	return !asks && s.queue == nil
 }
 
+// The rule is in dispatch.go.
 func (e *Engine) executeForReplica(s *Session, r *Request) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.executeForReplica(s, r)
@@ -728,6 +843,7 @@ func (e *Engine) twinExecuteForReplica(s *Session, r *Request) Status {
 	return Closing
 }
 
+// The rule is in dispatch.go.
 func (e *Engine) executeTrusted(args [][]byte) []byte {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.executeTrusted(args)
@@ -751,8 +867,10 @@ func (e *Engine) twinExecuteTrusted(args [][]byte) []byte {
 	return s.Reply.Buf
 }
 
+// The rule is in key_access.go.
 func (e *Engine) exists(at slot.Slot, key []byte) bool { return core{e}.exists(at, key) }
 
+// The rule is in key_access.go.
 func (e *Engine) expire(at slot.Slot, key []byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.expire(at, key)
@@ -783,10 +901,41 @@ func (e *Engine) twinExpire(at slot.Slot, key []byte) {
 	}
 }
 
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) finishDropping() { core{e}.finishDropping() }
 
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) firstDropped() slot.Slot { return core{e}.firstDropped() }
 
+// The rule is in replication_propagate.go.
+func (e *Engine) flushOutgoing() {
+	if e.Defects == (defect.Set{}) {
+		core{e}.flushOutgoing()
+	} else {
+		e.twinFlushOutgoing()
+	}
+}
+
+func (e *Engine) twinFlushOutgoing() {
+	o := &e.outgoing
+	if o.commands == 0 && o.forFile == nil {
+		return
+	}
+	forFile := &o.changes
+	if o.forFile != nil {
+		forFile, o.forFile = o.forFile, nil
+	}
+	if e.file.recording && !o.isMessage && forFile.commands > 0 {
+		e.record(forFile, forFile.commands > 1 && !o.apart)
+	}
+	// a replica relays its primary's stream instead
+	if o.commands > 0 && e.follows() && !e.replica {
+		e.sendOutgoing(o.commands > 1 && !e.Defects.Has(defect.ExecReplicatedWithoutMulti) && !o.apart)
+	}
+	o.buf, o.commands, o.apart, o.isMessage = o.buf[:0], 0, false, false
+}
+
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) followChange(args [][]byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.followChange(args)
@@ -834,8 +983,10 @@ func (e *Engine) twinFollowChange(args [][]byte) {
 	}
 }
 
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) followLeaving() { core{e}.followLeaving() }
 
+// The rule is in redirect.go.
 func (e *Engine) gather(c *Call, f *facts) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.gather(c, f)
@@ -850,10 +1001,31 @@ func (e *Engine) twinGather(c *Call, f *facts) {
 	e.lookAtOwner(c, f)
 }
 
+// The rule is in replication_min_replicas.go.
+func (e *Engine) goodReplicas() (n int) {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.goodReplicas()
+	} else {
+		return e.twinGoodReplicas()
+	}
+}
+
+func (e *Engine) twinGoodReplicas() (n int) {
+	for _, s := range e.replicas {
+		if (s.Replica.Online || e.Defects.Has(defect.SyncingCounts)) && e.Now.Mono-s.Replica.AckAt <= e.minReplicas.lag {
+			n++
+		}
+	}
+	return n
+}
+
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) holdIfReady(m *slotMove) { core{e}.holdIfReady(m) }
 
+// The rule is in key_access.go.
 func (e *Engine) isExpired(expireAt clock.Millis) bool { return core{e}.isExpired(expireAt) }
 
+// The rule is in redirect.go.
 func (e *Engine) isPlainlyOurs(c *Call) bool {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.isPlainlyOurs(c)
@@ -866,14 +1038,51 @@ func (e *Engine) twinIsPlainlyOurs(c *Call) bool {
 	return e.Defects == (defect.Set{}) && c.first != nil && c.Cmd.Keys.isOne() && e.Cluster.Settled() && e.Cluster.Owns(c.firstSlot)
 }
 
+// The rule is in replication_as_replica.go.
+func (e *Engine) isStale() bool {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.isStale()
+	} else {
+		return e.twinIsStale()
+	}
+}
+
+func (e *Engine) twinIsStale() bool {
+	if e.Defects.Has(defect.StalePingAnswered) && e.caller != nil && e.caller.lastCommand == e.command([]byte("ping")) {
+		return false
+	}
+	if e.Defects.Has(defect.SyncingIsFresh) && e.replica && e.role.refusesStale {
+		state := e.Host.PrimaryLink().State
+		return state == "connect" || state == replication.Connecting.String()
+	}
+	return e.replica && !e.Defects.Has(defect.StaleDataServed) && e.role.refusesStale && e.Host.PrimaryLink().State != replication.Connected.String()
+}
+
+// The rule is in replication_min_replicas.go.
+func (e *Engine) lacksReplicas() bool {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.lacksReplicas()
+	} else {
+		return e.twinLacksReplicas()
+	}
+}
+
+func (e *Engine) twinLacksReplicas() bool {
+	return e.minReplicas.replicas > 0 && !e.replica && !e.Defects.Has(defect.MinReplicasIgnored) && e.goodReplicas() < e.minReplicas.replicas
+}
+
+// The rule is in redirect.go.
 func (e *Engine) leavesDatabase(r request) bool { return core{e}.leavesDatabase(r) }
 
+// The rule is in cluster.go.
 func (e *Engine) linkBytes() (bytes int) { return core{e}.linkBytes() }
 
+// The rule is in redirect.go.
 func (e *Engine) lookAtDatabases(c *Call, f *facts, counts bool) {
 	core{e}.lookAtDatabases(c, f, counts)
 }
 
+// The rule is in redirect.go.
 func (e *Engine) lookAtKeys(c *Call, f *facts) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.lookAtKeys(c, f)
@@ -938,10 +1147,13 @@ func (e *Engine) twinLookAtKeys(c *Call, f *facts) {
 	}
 }
 
+// The rule is in redirect.go.
 func (e *Engine) lookAtOwner(c *Call, f *facts) { core{e}.lookAtOwner(c, f) }
 
+// The rule is in redirect.go.
 func (e *Engine) lookAtState(c *Call, f *facts) { core{e}.lookAtState(c, f) }
 
+// The rule is in key_access.go.
 func (e *Engine) lookup(at slot.Slot, key []byte, v *keyspace.Value, fromPrimary, uses bool) (ok bool) {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.lookup(at, key, v, fromPrimary, uses)
@@ -978,16 +1190,21 @@ func (e *Engine) twinLookup(at slot.Slot, key []byte, v *keyspace.Value, fromPri
 	return false
 }
 
+// The rule is in dispatch.go.
 func (e *Engine) mayDebug(s *Session) bool { return core{e}.mayDebug(s) }
 
+// The rule is in dispatch.go.
 func (e *Engine) newCall(s *Session, cmd *Command, args [][]byte) *Call {
 	return core{e}.newCall(s, cmd, args)
 }
 
+// The rule is in dispatch.go.
 func (e *Engine) notInTransaction(cmd *Command) string { return core{e}.notInTransaction(cmd) }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) offset(p *cluster.Peer) uint64 { return core{e}.offset(p) }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) ownedRanges(m *cluster.Machine) []ownedRange {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.ownedRanges(m)
@@ -1013,6 +1230,7 @@ func (e *Engine) twinOwnedRanges(m *cluster.Machine) []ownedRange {
 	return ranges
 }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) port(p *cluster.Peer) uint16 {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.port(p)
@@ -1023,8 +1241,10 @@ func (e *Engine) port(p *cluster.Peer) uint16 {
 
 func (e *Engine) twinPort(p *cluster.Peer) uint16 { return e.Cluster.PortFor(p, e.secured()) }
 
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) propagateDropped() { core{e}.propagateDropped() }
 
+// The rule is in cluster_atomic_receive.go.
 func (e *Engine) receiveMove(s *Session, args [][]byte) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.receiveMove(s, args)
@@ -1056,6 +1276,7 @@ func (e *Engine) twinReceiveMove(s *Session, args [][]byte) Status {
 	return statusOf(s)
 }
 
+// The rule is in redirect_reply.go.
 func (e *Engine) redirect(c *Call, to destination) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.redirect(c, to)
@@ -1090,6 +1311,56 @@ func (e *Engine) twinRedirect(c *Call, to destination) Status {
 	return e.countRejected(c, mark)
 }
 
+// The rule is in redirect_blocked.go.
+func (e *Engine) redirectWait(s *Session) bool {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.redirectWait(s)
+	} else {
+		return e.twinRedirectWait(s)
+	}
+}
+
+func (e *Engine) twinRedirectWait(s *Session) bool {
+	if e.Cluster == nil {
+		return false
+	}
+	to := e.routeWait(s)
+	if to.verdict == serveHere {
+		return false
+	}
+	caller := e.caller
+	e.caller = s
+	defer func() { e.caller = caller }()
+	e.redirect(e.newCall(s, s.wait.keys.cmd, s.wait.keys.Args), to)
+	if e.Defects.Has(defect.BlockedTwice) {
+		e.redirect(e.newCall(s, s.wait.keys.cmd, s.wait.keys.Args), to)
+	}
+	e.Unblock(s)
+	return true
+}
+
+// The rule is in redirect_blocked.go.
+func (e *Engine) redirectWaits() {
+	if e.Defects == (defect.Set{}) {
+		core{e}.redirectWaits()
+	} else {
+		e.twinRedirectWaits()
+	}
+}
+
+func (e *Engine) twinRedirectWaits() {
+	if e.Now.Mono < e.waitCheckDeadline() || e.Defects.Has(defect.WaitsForever) || e.replica && e.Defects.Has(defect.WaitersOutliveRole) {
+		return
+	}
+	e.waits.lastCheck = e.Now.Mono
+	for _, s := range append([]*Session(nil), e.blocked...) {
+		if s.wait.keys != nil && (s.wait.keys.cmd.Name == "blpop" || !e.Defects.Has(defect.OnlyListsSentOn)) {
+			e.redirectWait(s)
+		}
+	}
+}
+
+// The rule is in dispatch.go.
 func (e *Engine) reject(s *Session, cmd *Command, text string) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.reject(s, cmd, text)
@@ -1115,6 +1386,7 @@ func (e *Engine) twinReject(s *Session, cmd *Command, text string) Status {
 	return Done
 }
 
+// The rule is in redirect_reply.go.
 func (e *Engine) rejectEarly(c *Call, text string) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.rejectEarly(c, text)
@@ -1129,6 +1401,7 @@ func (e *Engine) twinRejectEarly(c *Call, text string) Status {
 	return e.countRejected(c, mark)
 }
 
+// The rule is in dispatch.go.
 func (e *Engine) rejectUnknown(s *Session, container *Command, args [][]byte) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.rejectUnknown(s, container, args)
@@ -1156,6 +1429,7 @@ func (e *Engine) twinRejectUnknown(s *Session, container *Command, args [][]byte
 	return e.reject(s, nil, text)
 }
 
+// The rule is in inject.go.
 func (e *Engine) relayed(c *Call) bool {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.relayed(c)
@@ -1196,6 +1470,25 @@ func (e *Engine) twinRelayed(c *Call) bool {
 	return true
 }
 
+// The rule is in replication_wait.go.
+func (e *Engine) replicasWith(offset int64) (n int) {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.replicasWith(offset)
+	} else {
+		return e.twinReplicasWith(offset)
+	}
+}
+
+func (e *Engine) twinReplicasWith(offset int64) (n int) {
+	for _, s := range e.replicas {
+		if s.Replica.Online && (s.Replica.AckOffset >= offset || e.Defects.Has(defect.WaitCountsAllReplicas)) {
+			n++
+		}
+	}
+	return n
+}
+
+// The rule is in cluster_topology.go.
 func (e *Engine) reply(cache *[protocols]cachedReply, proto int, write func(*resp.Writer, *cachedReply)) *cachedReply {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.reply(cache, proto, write)
@@ -1216,8 +1509,10 @@ func (e *Engine) twinReply(cache *[protocols]cachedReply, proto int, write func(
 	return r
 }
 
+// The rule is in dispatch.go.
 func (e *Engine) replyTo(s *Session) *resp.Writer { return core{e}.replyTo(s) }
 
+// The rule is in redirect.go.
 func (e *Engine) route(c *Call) destination {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.route(c)
@@ -1254,6 +1549,32 @@ func (e *Engine) twinRoute(c *Call) destination {
 	}
 }
 
+// The rule is in redirect_blocked.go.
+func (e *Engine) routeWait(s *Session) destination {
+	if e.Defects == (defect.Set{}) {
+		return core{e}.routeWait(s)
+	} else {
+		return e.twinRouteWait(s)
+	}
+}
+
+func (e *Engine) twinRouteWait(s *Session) destination {
+	m, at := e.Cluster, e.SlotOf(s.wait.keys.keys[0])
+	owner := m.Owner(at)
+	switch {
+	case !m.Up() && !e.Defects.Has(defect.WaitersMissDownCluster):
+		return destination{verdict: clusterDown}
+	case owner == m.Myself() || m.Importing(at) != nil && !e.Defects.Has(defect.ImportersWaitNot):
+		return destination{}
+	case owner != nil && owner == m.Myself().Primary && s.ReadOnly && !e.Defects.Has(defect.BlockedReadersRedirected) && !s.wait.keys.cmd.Flags.Has(Write):
+		return destination{}
+	case owner == nil:
+		return destination{verdict: slotUnserved}
+	}
+	return destination{moved, at, owner}
+}
+
+// The rule is in dispatch.go.
 func (e *Engine) run(c *Call) Status {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.run(c)
@@ -1304,6 +1625,7 @@ func (e *Engine) twinRun(c *Call) Status {
 	return c.status
 }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) secured() bool {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.secured()
@@ -1319,10 +1641,77 @@ func (e *Engine) twinSecured() bool {
 	return e.caller != nil && e.caller.Secured
 }
 
+// The rule is in replication_feed.go.
+func (e *Engine) send(stream []byte) {
+	if e.Defects == (defect.Set{}) {
+		core{e}.send(stream)
+	} else {
+		e.twinSend(stream)
+	}
+}
+
+func (e *Engine) twinSend(stream []byte) {
+	before := e.Source.Offset()
+	e.Source.Append(stream)
+	if len(e.replicas) == 0 {
+		return
+	}
+	for _, s := range e.replicas {
+		link := s.Replica
+		switch {
+		case link.waits != 0 || link.full != nil:
+			wrong := &s.following.wrong
+			if e.Defects.Has(defect.CopyLosesWrites) && link.waits == 0 && wrong.lostAt == 0 && link.HeldBack() > 64<<10 {
+				wrong.lostAt = before + 1
+			} // it gets the stream after its snapshot
+		case link.next == before+1 && len(s.Reply.Buf)+len(stream) <= feedBytes:
+			s.Reply.Buf = append(s.Reply.Buf, stream...)
+			link.next += int64(len(stream))
+			e.sends(s)
+		default:
+			e.feed(s, e.Source.Offset())
+			e.sends(s)
+		}
+	}
+	e.keepStream()
+}
+
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) sendCopy(m *slotMove) { core{e}.sendCopy(m) }
 
+// The rule is in replication_propagate.go.
+func (e *Engine) sendOutgoing(together bool) {
+	if e.Defects == (defect.Set{}) {
+		core{e}.sendOutgoing(together)
+	} else {
+		e.twinSendOutgoing(together)
+	}
+}
+
+func (e *Engine) twinSendOutgoing(together bool) {
+	o := &e.outgoing
+	before := e.Source.Offset()
+	if head := e.appendHead(nil, o.selected != o.first, o.first, together); len(head) > 0 {
+		e.send(head)
+	}
+	if o.selected != o.first {
+		before += int64(len(appendSelect(nil, o.first))) // SELECT belongs to no slot
+	}
+	o.selected = o.last
+	e.send(o.buf)
+	if together {
+		e.send(streamExec)
+	}
+	if s := e.caller; e.Defects.Has(defect.WaitSkipsScripts) && s != nil && s.lastCommand.Flags.Has(Write) {
+		s.following.wrong.lastPlainWrite = e.Source.Offset()
+	}
+	o.sent += int64(e.Source.Offset()-before) * int64(len(e.replicas))
+}
+
+// The rule is in cluster_topology.go.
 func (e *Engine) showsZone(p *cluster.Peer) bool { return core{e}.showsZone(p) }
 
+// The rule is in cluster_atomic_receive.go.
 func (e *Engine) stopReceiving(m *slotMove) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.stopReceiving(m)
@@ -1360,12 +1749,16 @@ func (e *Engine) twinStopReceiving(m *slotMove) {
 	}
 }
 
+// The rule is in cluster_atomic_send.go.
 func (e *Engine) stopSending(m *slotMove) { core{e}.stopSending(m) }
 
+// The rule is in cluster_atomic_receive.go.
 func (e *Engine) takeOver(m *slotMove) { core{e}.takeOver(m) }
 
+// The rule is in cluster_atomic_drop.go.
 func (e *Engine) tickDropping() { core{e}.tickDropping() }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) topologyKey() topologyKey {
 	if e.Defects == (defect.Set{}) {
 		return core{e}.topologyKey()
@@ -1378,6 +1771,7 @@ func (e *Engine) twinTopologyKey() topologyKey {
 	return topologyKey{e.Cluster.Version(), *e.clientView(), e.secured(), e.offset(e.Cluster.Myself()) != 0}
 }
 
+// The rule is in migrate.go.
 func (e *Engine) touchLost(key []byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.touchLost(key)
@@ -1398,6 +1792,7 @@ func (e *Engine) twinTouchLost(key []byte) {
 	e.touch(key)
 }
 
+// The rule is in migrate.go.
 func (e *Engine) touchMoved(key []byte) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.touchMoved(key)
@@ -1416,6 +1811,28 @@ func (e *Engine) twinTouchMoved(key []byte) {
 	}
 }
 
+// The rule is in redirect_blocked.go.
+func (e *Engine) unblockAll() {
+	if e.Defects == (defect.Set{}) {
+		core{e}.unblockAll()
+	} else {
+		e.twinUnblockAll()
+	}
+}
+
+func (e *Engine) twinUnblockAll() {
+	for _, s := range append([]*Session(nil), e.blocked...) {
+		if s.wait.stays || e.Defects.Has(defect.WaitOutlivesRole) && s.wait.keys == nil || e.Defects.Has(defect.WaitersOutliveRole) && s.wait.keys != nil {
+			continue
+		}
+		if e.Cluster != nil && s.wait.keys != nil && (e.redirectWait(s) || !s.wait.keys.cmd.Flags.Has(Write)) {
+			continue
+		}
+		e.dismiss(s)
+	}
+}
+
+// The rule is in cluster_topology.go.
 func (e *Engine) writeShardSlots(w *resp.Writer, members []*cluster.Peer) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.writeShardSlots(w, members)
@@ -1446,6 +1863,7 @@ func (e *Engine) twinWriteShardSlots(w *resp.Writer, members []*cluster.Peer) {
 	w.Array(0)
 }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) writeShards(w *resp.Writer, r *cachedReply, m *cluster.Machine) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.writeShards(w, r, m)
@@ -1488,6 +1906,7 @@ func (e *Engine) twinWriteShards(w *resp.Writer, r *cachedReply, m *cluster.Mach
 	}
 }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) writeShardsNode(w *resp.Writer, p *cluster.Peer) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.writeShardsNode(w, p)
@@ -1537,6 +1956,7 @@ func (e *Engine) twinWriteShardsNode(w *resp.Writer, p *cluster.Peer) {
 	}
 }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) writeSlots(w *resp.Writer, m *cluster.Machine) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.writeSlots(w, m)
@@ -1573,6 +1993,7 @@ func (e *Engine) twinWriteSlots(w *resp.Writer, m *cluster.Machine) {
 	}
 }
 
+// The rule is in cluster_topology.go.
 func (e *Engine) writeSlotsNode(w *resp.Writer, p *cluster.Peer) {
 	if e.Defects == (defect.Set{}) {
 		core{e}.writeSlotsNode(w, p)
@@ -1609,10 +2030,14 @@ func (e *Engine) twinWriteSlotsNode(w *resp.Writer, p *cluster.Peer) {
 }
 
 // Delete removes a key and reports whether it existed.
+//
+// The rule is in key_access.go.
 func (c *Call) Delete(key []byte) bool { return coreCall{c}.Delete(key) }
 
 // DeleteExpired deletes a key because its new expiry is in the past. Valkey publishes the event expired then, and Redis
 // the event del.
+//
+// The rule is in key_access.go.
 func (c *Call) DeleteExpired(key []byte) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.DeleteExpired(key)
@@ -1635,17 +2060,25 @@ func (c *Call) twinOfDeleteExpired(key []byte) {
 }
 
 // LookupInto is LookupRead into v, which must be zero.
+//
+// The rule is in key_access.go.
 func (c *Call) LookupInto(key []byte, v *keyspace.Value) bool { return coreCall{c}.LookupInto(key, v) }
 
 // LookupWrite returns the value of a key for writing.
+//
+// The rule is in key_access.go.
 func (c *Call) LookupWrite(key []byte) (v keyspace.Value, ok bool) {
 	return coreCall{c}.LookupWrite(key)
 }
 
 // SlotOfKey is SlotOf, cached for the first key of the request.
+//
+// The rule is in key_access.go.
 func (c *Call) SlotOfKey(key []byte) slot.Slot { return coreCall{c}.SlotOfKey(key) }
 
 // StoreExpiry changes the expiry of a key; 0 removes it.
+//
+// The rule is in key_access.go.
 func (c *Call) StoreExpiry(key []byte, at clock.Millis) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.StoreExpiry(key, at)
@@ -1674,6 +2107,49 @@ func (c *Call) twinOfStoreExpiry(key []byte, at clock.Millis) {
 	}
 }
 
+// The rule is in replication_fullsync.go.
+func (c *Call) askFullSync() {
+	if c.Defects == (defect.Set{}) {
+		coreCall{c}.askFullSync()
+	} else {
+		c.twinAskFullSync()
+	}
+}
+
+func (c *Call) twinAskFullSync() {
+	fresh := replication.NewID(c.Rand)
+	if c.Defects.Has(defect.IDOutlivesBacklog) && c.Source.Offset() > 0 {
+		fresh = c.Source.ID()
+	}
+	c.Source.Open(fresh)
+	c.Session.following.wrong.askedAt = c.Source.Offset() // before the replication id is sent, as the first replica changes it
+	c.stats.fullSyncs++
+	announced := &c.Session.following.announced
+	if announced.SnapshotOnly || announced.Parts != allParts {
+		c.announceFullSync(c.Session)
+		c.saver.beside++
+		file := c.snapshotFile(announced)
+		if announced.Parts != allParts || c.marksEnd(announced) {
+			mark := replication.NewID(c.Rand).String()
+			c.Reply.Buf = fmt.Appendf(c.Reply.Buf, "$EOF:%s\r\n%s%s", mark, file, mark)
+		} else {
+			c.Reply.Buf = fmt.Appendf(c.Reply.Buf, "$%d\r\n%s", len(file), file)
+		}
+		if announced.SnapshotOnly {
+			if !c.Defects.Has(defect.SnapshotOnlyStays) {
+				c.Close()
+			}
+			return
+		}
+		c.becomeLink(true)
+		return
+	}
+	c.becomeLink(true)
+	c.Session.Replica.Online, c.Session.Replica.waits = false, max(c.Now.Mono, 1)
+	c.startFullSyncs()
+}
+
+// The rule is in connection_cluster.go.
 func (c *Call) asking() {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.asking()
@@ -1687,6 +2163,27 @@ func (c *Call) twinAsking() {
 	c.sharedFlags.asking = c.Defects.Has(defect.AskingForAll)
 }
 
+// The rule is in replication.go.
+func (c *Call) becomeLink(full bool) {
+	if c.Defects == (defect.Set{}) {
+		coreCall{c}.becomeLink(full)
+	} else {
+		c.twinBecomeLink(full)
+	}
+}
+
+func (c *Call) twinBecomeLink(full bool) {
+	link := c.Session.following.announced
+	link.Online = true
+	link.AckAt = c.Now.Mono
+	if !full && c.Defects.Has(defect.WaitCountsReturned) {
+		link.AckOffset = math.MaxInt64
+	}
+	c.Session.Replica = &link
+	c.Follow(c.Session, full)
+}
+
+// The rule is in cluster.go.
 func (c *Call) countKeysInSlot(unused0 *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.countKeysInSlot(unused0)
@@ -1717,6 +2214,7 @@ func (c *Call) twinCountKeysInSlot(unused0 *cluster.Machine) {
 	c.Reply.Int(int64(keys))
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) delSlotsRange(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.delSlotsRange(m)
@@ -1736,10 +2234,13 @@ func (c *Call) twinDelSlotsRange(m *cluster.Machine) {
 	}
 }
 
+// The rule is in cluster.go.
 func (c *Call) done(err error) { coreCall{c}.done(err) }
 
+// The rule is in connection_cluster.go.
 func (c *Call) flag(flag *bool, value bool) { coreCall{c}.flag(flag, value) }
 
+// The rule is in cluster.go.
 func (c *Call) getKeysInSlot(unused0 *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.getKeysInSlot(unused0)
@@ -1775,10 +2276,12 @@ func (c *Call) twinGetKeysInSlot(unused0 *cluster.Machine) {
 	}
 }
 
+// The rule is in key_access.go.
 func (c *Call) idleToKeep(key []byte) (seconds uint32, keeps bool) {
 	return coreCall{c}.idleToKeep(key)
 }
 
+// The rule is in cluster.go.
 func (c *Call) links(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.links(m)
@@ -1818,6 +2321,7 @@ func (c *Call) twinLinks(m *cluster.Machine) {
 	}
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) meet(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.meet(m)
@@ -1857,6 +2361,7 @@ func (c *Call) twinMeet(m *cluster.Machine) {
 	c.done(m.Meet(c.Now, string(c.Args[2]), int(port), int(busPort)))
 }
 
+// The rule is in migrate.go.
 func (c *Call) migrate() {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.migrate()
@@ -1911,6 +2416,7 @@ func (c *Call) twinMigrate() {
 	c.Host.Migrate(job)
 }
 
+// The rule is in migrate.go.
 func (c *Call) migrateOptions(job *migration.Job) (names [][]byte, ok bool) {
 	if c.Defects == (defect.Set{}) {
 		return coreCall{c}.migrateOptions(job)
@@ -1951,6 +2457,56 @@ func (c *Call) twinMigrateOptions(job *migration.Job) (names [][]byte, ok bool) 
 	return names, true
 }
 
+// The rule is in replication.go.
+func (c *Call) psync() {
+	if c.Defects == (defect.Set{}) {
+		coreCall{c}.psync()
+	} else {
+		c.twinPsync()
+	}
+}
+
+func (c *Call) twinPsync() {
+	offset, ok := resp.ParseInt(c.Args[2])
+	if len(c.Args) > 3 && Is(c.Args[3], "FAILOVER") && c.Session.Replica == nil && !c.takeOver() {
+		return
+	}
+	if !c.mayFollow() {
+		return
+	}
+	if !ok {
+		c.CrashWith(defect.BadOffsetCrashes)
+		c.Host.Warn(fmt.Sprintf("Replica %s asks for synchronization but with a wrong offset", c.Session.replicaName()))
+		c.Error(ErrNotInteger)
+		return
+	}
+	id, named := replication.ParseID(c.Args[1])
+	if id == c.Source.ID2() && offset > c.Source.SecondOffset() && c.Defects.Has(defect.DivergedGoesOn) {
+		offset = c.Source.SecondOffset()
+	}
+	if id == c.Source.ID() && offset < c.Source.BacklogFirst() && c.Defects.Has(defect.ShortBacklogContinues) {
+		offset = c.Source.Offset() + 1
+	}
+	if !named || !c.Source.CanContinue(id, offset) || offset == c.Source.Offset()+1 && c.Defects.Has(defect.IdleBreaksCopyAll) {
+		if named {
+			c.stats.refusedPartialSyncs++
+		}
+		c.askFullSync()
+		return
+	}
+	c.stats.partialSyncs++
+	if c.Session.following.announced.CapaPSYNC2 {
+		c.Reply.Simple("CONTINUE " + c.Source.ID().String())
+	} else {
+		c.Reply.Simple("CONTINUE")
+	}
+	c.becomeLink(false)
+	c.Session.Replica.next = offset
+	c.feed(c.Session, c.Source.Offset())
+	c.keepStream()
+}
+
+// The rule is in connection_cluster.go.
 func (c *Call) readOnly() {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.readOnly()
@@ -1964,6 +2520,7 @@ func (c *Call) twinReadOnly() {
 	c.sharedFlags.readOnly = c.Defects.Has(defect.ReadOnlyForAll)
 }
 
+// The rule is in connection_cluster.go.
 func (c *Call) readWrite() {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.readWrite()
@@ -1976,6 +2533,7 @@ func (c *Call) twinReadWrite() {
 	c.flag(&c.Session.ReadOnly, c.Session.ReadOnly && c.Defects.Has(defect.ReadOnlySticks))
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) resetCluster(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.resetCluster(m)
@@ -2002,6 +2560,7 @@ func (c *Call) twinResetCluster(m *cluster.Machine) {
 	c.done(m.Reset(c.Now, hard))
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) saveConfig(unused0 *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.saveConfig(unused0)
@@ -2021,6 +2580,7 @@ func (c *Call) twinSaveConfig(unused0 *cluster.Machine) {
 	c.Block(0, nil)
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) setSlot(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.setSlot(m)
@@ -2063,6 +2623,7 @@ func (c *Call) twinSetSlot(m *cluster.Machine) {
 	c.done(err)
 }
 
+// The rule is in cluster_topology.go.
 func (c *Call) shards(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.shards(m)
@@ -2087,6 +2648,7 @@ func (c *Call) twinShards(m *cluster.Machine) {
 	c.Reply.Buf = append(b, r.bytes[from:]...)
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) slotArgs() ([]slot.Range, bool) {
 	if c.Defects == (defect.Set{}) {
 		return coreCall{c}.slotArgs()
@@ -2111,8 +2673,10 @@ func (c *Call) twinSlotArgs() ([]slot.Range, bool) {
 	return ranges, true
 }
 
+// The rule is in cluster_admin.go.
 func (c *Call) slotRangeArgs() ([]slot.Range, bool) { return coreCall{c}.slotRangeArgs() }
 
+// The rule is in cluster_topology.go.
 func (c *Call) slots(m *cluster.Machine) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.slots(m)
@@ -2130,6 +2694,7 @@ func (c *Call) twinSlots(m *cluster.Machine) {
 	c.Reply.Buf = append(c.Reply.Buf, r.bytes...)
 }
 
+// The rule is in key_access.go.
 func (c *Call) store(key []byte, v *keyspace.Value) {
 	if c.Defects == (defect.Set{}) {
 		coreCall{c}.store(key, v)
@@ -2156,4 +2721,45 @@ func (c *Call) twinStore(key []byte, v *keyspace.Value) {
 	if c.notifications.events != 0 {
 		c.noteStored(key, replaced, v.Kind)
 	}
+}
+
+// The rule is in replication_wait.go.
+func (c *Call) waitForReplicas() {
+	if c.Defects == (defect.Set{}) {
+		coreCall{c}.waitForReplicas()
+	} else {
+		c.twinWaitForReplicas()
+	}
+}
+
+func (c *Call) twinWaitForReplicas() {
+	if c.replica && !c.Defects.Has(defect.ReplicaWaits) {
+		c.Error("ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica " +
+			"is configured to be writable (which is not the default) writes to replicas are just local and are not " +
+			"propagated.")
+		return
+	}
+	wants, ok := c.IntArg(1)
+	if !ok {
+		return
+	}
+	deadline, ok := c.TimeoutArg(2)
+	if !ok {
+		return
+	}
+	f := &c.Session.following
+	upTo := f.written
+	if c.Defects.Has(defect.WaitSkipsScripts) {
+		upTo = f.wrong.lastPlainWrite
+	}
+	if have := c.replicasWith(upTo); int64(have) >= wants || c.InTransaction || c.Defects.Has(defect.WaitEndsEarly) {
+		c.Reply.Int(int64(have))
+		return
+	}
+	f.wants, f.upTo, f.waiting = int(wants), upTo, true
+	// while writes are paused the offset must not grow; replicas send an ACK each second anyway
+	if !c.pauses.stopWrites() {
+		c.tellReplicas([]byte("REPLCONF"), []byte("GETACK"), []byte("*"))
+	}
+	c.Block(deadline, c.endWait)
 }

@@ -153,9 +153,9 @@ type Engine struct {
 	monitors                    []*Session // MONITOR
 }
 
-// core and coreCall have the methods of Engine and Call that are the cluster's: dispatch, routing, key access and the
-// cluster commands. They know nothing of deliberate errors, which are edits in defects.edits. internal/twin generates
-// the methods of Engine and Call from both.
+// core and coreCall have the methods of Engine and Call that are the cluster's: dispatch, routing, key access,
+// replication and the cluster commands. They know nothing of deliberate errors, which are edits in defects.edits.
+// internal/twin generates the methods of Engine and Call from both.
 type (
 	core     struct{ *Engine }
 	coreCall struct{ *Call }

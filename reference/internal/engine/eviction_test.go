@@ -96,7 +96,8 @@ func TestEvictionGivesWay(t *testing.T) {
 		t.Errorf("%d keys are left after one request", n)
 	}
 	for turns := 0; b.Deadline() <= b.Now.Mono; turns++ {
-		if b.Tick(b.Now); turns > 100 {
+		b.Tick(b.Now)
+		if turns > 100 {
 			t.Fatal("there is no end")
 		}
 	}

@@ -52,7 +52,8 @@ func dump(c *Call) {
 
 // appendDump appends the payload of a value for DUMP or MIGRATE.
 func (e *Engine) appendDump(dst []byte, v keyspace.Value, reader rdb.Family) []byte {
-	if v = e.distortDumped(v); e.Config.Bool("rdbcompression") {
+	v = e.distortDumped(v)
+	if e.Config.Bool("rdbcompression") {
 		return e.compressor.AppendDump(dst, v, reader)
 	}
 	return rdb.AppendDumpFor(dst, v, reader)

@@ -149,7 +149,8 @@ func expireKey(c *Call, unit ExpiryUnit) {
 	c.Reply.Int(1)
 	if c.AlreadyExpired(at) {
 		c.DeleteExpired(key)
-		if c.Rewritten = true; !c.Defects.Has(defect.PastExpiryNotReplicated) {
+		c.Rewritten = true
+		if !c.Defects.Has(defect.PastExpiryNotReplicated) {
 			c.Rewrite(WordDel, key)
 		}
 		return

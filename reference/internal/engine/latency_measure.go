@@ -115,7 +115,8 @@ func (e *Engine) measureWait(w *measuredWait) (took clock.Micros) {
 	if w == nil || e.Stopwatch == nil {
 		return 0
 	}
-	if took = w.took; w.busy {
+	took = w.took
+	if w.busy {
 		took += e.Stopwatch() - w.since
 	}
 	e.stats.of(w.cmd).add(took, e.measuring.histograms)

@@ -29,7 +29,7 @@ var migrateCommands = []Command{
 // migrateTimeoutMillis replaces a timeout that is not positive.
 const migrateTimeoutMillis = 1000
 
-// migrate starts to move keys. Until Migrated, writes to them are paused and the client has no reply.
+// migrate starts to move keys. Until Migrated, writes to them are paused and the client has no reply. See MIGRATE-4.
 func (c coreCall) migrate() {
 	if c.InTransaction {
 		c.Error("ERR MIGRATE is not supported inside a transaction: its reply takes as long as the target does")
@@ -136,6 +136,7 @@ func migrateKeys(args [][]byte) ([]int, error) {
 
 // Migrated ends MIGRATE: it deletes the keys that the target has acknowledged, with one propagated command, and replies
 // to the client. If we became a replica meanwhile, it deletes nothing, as the keys belong to our primary.
+// See MOVE-1, MOVE-2, MIGRATE-8.
 func (e core) Migrated(job *migration.Job) {
 	gone := job.Acked()
 	e.Select(job.Client.(*Session).database)
@@ -187,7 +188,7 @@ func (e core) touchLost(key []byte) {
 	e.touch(key)
 }
 
-// DropSlots deletes the keys of slots that another node has taken, and propagates that (delKeysInSlot).
+// DropSlots deletes the keys of slots that another node has taken, and propagates that (delKeysInSlot). See CLAIM-8.
 func (e core) DropSlots(slots *slot.Set) {
 	const batch = 1000 // keys per batch
 	keys := make([][]byte, 0, batch)

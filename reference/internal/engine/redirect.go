@@ -23,7 +23,7 @@ func (e core) isPlainlyOurs(c *Call) bool {
 }
 
 // route decides which node serves a request with keys, or EXEC: it gathers the facts, and facts.decide applies the
-// table. It stores the slot of the first key in c.
+// table. It stores the slot of the first key in c. See MULTI-3.
 func (e core) route(c *Call) destination {
 	var f facts
 	switch m := e.Cluster; {
@@ -57,7 +57,7 @@ func (e core) gather(c *Call, f *facts) {
 	e.lookAtOwner(c, f)
 }
 
-// lookAtKeys determines the slot, and whether all keys are in it and on this node.
+// lookAtKeys determines the slot, and whether all keys are in it and on this node. See MOVED-2, MULTI-1, SCRIPT-1.
 func (e core) lookAtKeys(c *Call, f *facts) {
 	var keys keyWalk
 	keys.begin(c)

@@ -22,7 +22,7 @@ func (e core) rejectEarly(c *Call, text string) Status {
 	return e.countRejected(c, mark)
 }
 
-// countRejected updates the statistics after such an error. An open transaction can no longer succeed.
+// countRejected updates the statistics after such an error. An open transaction can no longer succeed. See INFO-4.
 func (e core) countRejected(c *Call, mark int) Status {
 	if s := c.Session; c.Cmd.Name == "exec" {
 		e.discard(s)

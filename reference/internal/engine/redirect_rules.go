@@ -40,30 +40,30 @@ func (f *facts) decide() verdict {
 	switch {
 	case !f.hasKeys: // 1
 		return serveHere
-	case f.owner == nil && !f.crossed: // 2; only some releases check the other keys first
+	case f.owner == nil && !f.crossed: // 2, DOWN-3; only some releases check the other keys first
 		return slotUnserved
-	case f.crossed: // 3
+	case f.crossed: // 3, MULTI-2
 		return crossSlot
 	case (f.migrating || f.importing) && f.otherDatabase: // 3a
 		return tryAgain
-	case f.down && !f.readsWhenDown: // 4
+	case f.down && !f.readsWhenDown: // 4, DOWN-1
 		return clusterDown
-	case f.down && f.writes: // 5
+	case f.down && f.writes: // 5, DOWN-4
 		return clusterDownForWrites
 	case (f.migrating || f.importing) && f.migrates: // 6
 		return serveHere
-	case f.migrating && f.missing && f.present: // 7
+	case f.migrating && f.missing && f.present: // 7, ASK-3
 		return tryAgain
-	case f.migrating && f.missing: // 8
+	case f.migrating && f.missing: // 8, ASK-1
 		return ask
-	case f.importing && f.asking && f.several && f.missing: // 9
+	case f.importing && f.asking && f.several && f.missing: // 9, ASK-3
 		return tryAgain
-	case f.importing && f.asking: // 10
+	case f.importing && f.asking: // 10, ASK-2
 		return serveHere
-	case f.replicaOfOwner && (f.readOnly || f.channels) && !f.anyWrites: // 11
+	case f.replicaOfOwner && (f.readOnly || f.channels) && !f.anyWrites: // 11, READONLY-1
 		return serveHere
 	case f.ours: // 12
 		return serveHere
 	}
-	return moved // 13
+	return moved // 13, MOVED-1
 }

@@ -2,10 +2,8 @@ package engine
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/rdb"
 	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/resp"
@@ -16,7 +14,8 @@ var replicationCommands = []Command{
 	{
 		Name: "psync", Arity: -3, Flags: Admin | NoScript | NoAsyncLoading | NoMulti | Dangerous,
 		Group: "server", Since: "2.8.0",
-		Summary: "Starts replication to this connection, from the replica's offset if possible", Run: psync,
+		Summary: "Starts replication to this connection, from the replica's offset if possible",
+		Run:     (*Call).psync,
 	},
 	{
 		Name: "sync", Arity: 1, Flags: Admin | NoScript | NoAsyncLoading | NoMulti | Dangerous,
@@ -31,7 +30,7 @@ var replicationCommands = []Command{
 	{
 		Name: "wait", Arity: 3, Flags: NoScript | Connection, Group: "generic", Since: "3.0.0", Complexity: "O(1)",
 		Summary: "Waits until enough replicas have acknowledged the writes of this connection",
-		Tips:    []string{"request_policy:all_shards", "response_policy:agg_min"}, Run: waitForReplicas,
+		Tips:    []string{"request_policy:all_shards", "response_policy:agg_min"}, Run: (*Call).waitForReplicas,
 	},
 	{
 		Name: "role", Arity: 1, Flags: NoScript | Loading | Stale | Fast | AdminCategory | Dangerous,
@@ -82,15 +81,12 @@ type ReplicaLink struct {
 
 	source *replication.Source
 	next   int64 // offset from which on it still needs the stream
-	lostAt int64 // where the stream stops, with defect.CopyLosesWrites; 0: nowhere
 }
 
 // replicationState has what a session has announced with REPLCONF, and the offsets for WAIT and WAITAOF.
 type replicationState struct {
 	announced ReplicaLink // from REPLCONF, before PSYNC
 	written   int64       // replication offset after the session's last request
-	direct    int64       // the same after its last write outside of scripts and transactions, for a defect
-	askedAt   int64       // replication offset when it asked for a snapshot, for a defect
 	wants     int         // for WAIT: number of replicas
 	upTo      int64       // for WAIT: their offset
 	waiting   bool        // blocked in WAIT or WAITAOF
@@ -101,9 +97,12 @@ type replicationState struct {
 	forFile    bool  // blocked in WAITAOF
 	wantsLocal bool  // for WAITAOF: also wait for the local fsync of upToLocal
 	upToLocal  int64
+
+	wrong wrongOffsets
 }
 
-func psync(c *Call) {
+// See REPL-3, REPL-7.
+func (c coreCall) psync() {
 	offset, ok := resp.ParseInt(c.Args[2])
 	if len(c.Args) > 3 && Is(c.Args[3], "FAILOVER") && c.Session.Replica == nil && !c.takeOver() {
 		return
@@ -112,20 +111,12 @@ func psync(c *Call) {
 		return
 	}
 	if !ok {
-		c.CrashWith(defect.BadOffsetCrashes)
 		c.Host.Warn(fmt.Sprintf("Replica %s asks for synchronization but with a wrong offset", c.Session.replicaName()))
 		c.Error(ErrNotInteger)
 		return
 	}
 	id, named := replication.ParseID(c.Args[1])
-	if id == c.Source.ID2() && offset > c.Source.SecondOffset() && c.Defects.Has(defect.DivergedGoesOn) {
-		offset = c.Source.SecondOffset()
-	}
-	if id == c.Source.ID() && offset < c.Source.BacklogFirst() && c.Defects.Has(defect.ShortBacklogContinues) {
-		offset = c.Source.Offset() + 1
-	}
-	refused := offset == c.Source.Offset()+1 && c.Defects.Has(defect.IdleBreaksCopyAll)
-	if !named || !c.Source.CanContinue(id, offset) || refused {
+	if !named || !c.Source.CanContinue(id, offset) {
 		if named {
 			c.stats.refusedPartialSyncs++
 		}
@@ -171,13 +162,10 @@ func (c *Call) mayFollow() bool {
 }
 
 // becomeLink makes the session the link of a replica.
-func (c *Call) becomeLink(full bool) {
+func (c coreCall) becomeLink(full bool) {
 	link := c.Session.following.announced
 	link.Online = true
 	link.AckAt = c.Now.Mono
-	if !full && c.Defects.Has(defect.WaitCountsReturned) {
-		link.AckOffset = math.MaxInt64
-	}
 	c.Session.Replica = &link
 	c.Follow(c.Session, full)
 }

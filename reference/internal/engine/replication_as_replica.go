@@ -2,7 +2,6 @@ package engine
 
 import (
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -32,20 +31,12 @@ func (r *asReplica) configure(e *Engine) {
 	r.takesWrites = !e.Config.Bool("replica-read-only")
 }
 
-// isStale reports whether this replica must not serve its old data.
-func (e *Engine) isStale() bool {
-	if e.Defects.Has(defect.StalePingAnswered) && e.caller != nil && e.caller.lastCommand == e.command([]byte("ping")) {
-		return false
-	}
-	if e.Defects.Has(defect.SyncingIsFresh) && e.replica && e.role.refusesStale {
-		state := e.Host.PrimaryLink().State
-		return state == "connect" || state == replication.Connecting.String()
-	}
-	return e.replica && e.role.refusesStale && !e.Defects.Has(defect.StaleDataServed) &&
-		e.Host.PrimaryLink().State != replication.Connected.String()
+// isStale reports whether this replica must not serve its old data. See REPL-10.
+func (e core) isStale() bool {
+	return e.replica && e.role.refusesStale && e.Host.PrimaryLink().State != replication.Connected.String()
 }
 
-// refusesWrites reports whether this is a read-only replica.
+// refusesWrites reports whether this is a read-only replica. See READONLY-2.
 func (e *Engine) refusesWrites() bool { return e.replica && !e.role.takesWrites }
 
 // noteExpiring stores a key that a client gave an expiry on a replica.

@@ -1,9 +1,6 @@
 package engine
 
-import (
-	"github.com/clusterspec/clusterspec/reference/defect"
-	"github.com/clusterspec/clusterspec/reference/replication"
-)
+import "github.com/clusterspec/clusterspec/reference/replication"
 
 // The stream is stored once, in the backlog, which keeps what the slowest replica still needs. A replica only has the
 // next part of it in its own buffer.
@@ -39,7 +36,7 @@ func (e *Engine) forgetReplica(s *Session) {
 }
 
 // send writes to the backlog and to all replicas.
-func (e *Engine) send(stream []byte) {
+func (e core) send(stream []byte) {
 	before := e.Source.Offset()
 	e.Source.Append(stream)
 	if len(e.replicas) == 0 {
@@ -48,11 +45,7 @@ func (e *Engine) send(stream []byte) {
 	for _, s := range e.replicas {
 		link := s.Replica
 		switch {
-		case link.waits != 0:
-		case link.full != nil:
-			if link.lostAt == 0 && link.HeldBack() > 64<<10 && e.Defects.Has(defect.CopyLosesWrites) {
-				link.lostAt = before + 1
-			}
+		case link.waits != 0 || link.full != nil: // it gets the stream after its snapshot
 		case link.next == before+1 && len(s.Reply.Buf)+len(stream) <= feedBytes:
 			s.Reply.Buf = append(s.Reply.Buf, stream...)
 			link.next += int64(len(stream))

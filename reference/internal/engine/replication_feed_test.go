@@ -33,7 +33,8 @@ func TestReplicasShareTheStream(t *testing.T) {
 	if want := string(other.Reply.Buf) + string(first) + string(second); got.String() != want {
 		t.Fatalf("the replica got %d bytes, which are not the stream of %d", got.Len(), len(want))
 	}
-	if b.Close(other); b.Source.BacklogLen() != b.Source.BacklogSize() {
+	b.Close(other)
+	if b.Source.BacklogLen() != b.Source.BacklogSize() {
 		t.Fatalf("%d bytes are kept for nobody", b.Source.BacklogLen())
 	}
 }
@@ -52,7 +53,8 @@ func TestReplicasShareASnapshot(t *testing.T) {
 	if one+two != "" || first.Replica.WantsSnapshot() {
 		t.Fatalf("the first replica did not wait: %q", one)
 	}
-	if b.KeepWaiting(); string(first.Reply.Buf) != "\n" {
+	b.KeepWaiting()
+	if string(first.Reply.Buf) != "\n" {
 		t.Fatalf("a replica that waits gets %q", first.Reply.Buf)
 	}
 	if due := b.Deadline(); due > b.Now.Mono+5000 {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/rdb"
 	"github.com/clusterspec/clusterspec/reference/replication"
@@ -39,21 +38,17 @@ type spoolingWriter struct {
 }
 
 func (w *spoolingWriter) Key(key []byte, v keyspace.Value) {
-	if w.Writer.Key(key, v); !w.inStep && w.Len() >= dumpChunkBytes {
+	w.Writer.Key(key, v)
+	if !w.inStep && w.Len() >= dumpChunkBytes {
 		w.spool.Append(w.Lend())
 	}
 }
 
 // askFullSync makes the session the link of a replica that waits for a snapshot. A client that only needs a part of the
-// data set, or no stream, gets it immediately.
-func (c *Call) askFullSync() {
-	fresh := replication.NewID(c.Rand)
-	if c.Defects.Has(defect.IDOutlivesBacklog) && c.Source.Offset() > 0 {
-		fresh = c.Source.ID()
-	}
-	c.Source.Open(fresh) // before the replication id is sent, as the first replica changes it
+// data set, or no stream, gets it immediately. See REPL-2, REPL-15.
+func (c coreCall) askFullSync() {
+	c.Source.Open(replication.NewID(c.Rand)) // before the replication id is sent, as the first replica changes it
 	c.stats.fullSyncs++
-	c.Session.following.askedAt = c.Source.Offset()
 	announced := &c.Session.following.announced
 	if announced.SnapshotOnly || announced.Parts != allParts {
 		c.announceFullSync(c.Session)
@@ -66,9 +61,7 @@ func (c *Call) askFullSync() {
 			c.Reply.Buf = fmt.Appendf(c.Reply.Buf, "$%d\r\n%s", len(file), file)
 		}
 		if announced.SnapshotOnly {
-			if !c.Defects.Has(defect.SnapshotOnlyStays) {
-				c.Close()
-			}
+			c.Close()
 			return
 		}
 		c.becomeLink(true)
@@ -80,13 +73,9 @@ func (c *Call) askFullSync() {
 }
 
 // announceFullSync sends the reply to PSYNC. SYNC has none.
-func (e *Engine) announceFullSync(s *Session) {
-	offset := e.Source.Offset()
-	if e.Defects.Has(defect.OffsetOfRequest) {
-		offset = s.following.askedAt
-	}
+func (e core) announceFullSync(s *Session) {
 	if !s.following.announced.Silent {
-		s.Reply.Simple(fmt.Sprintf("FULLRESYNC %s %d", e.Source.ID(), offset))
+		s.Reply.Simple(fmt.Sprintf("FULLRESYNC %s %d", e.Source.ID(), e.Source.Offset()))
 	}
 }
 
@@ -171,7 +160,8 @@ func (e *Engine) newSpool() replication.Spool {
 
 // forget removes a replica, and ends its snapshot if no other replica needs it.
 func (f *fullSync) forget(s *Session) {
-	if remove(&f.replicas, s); len(f.replicas) == 0 {
+	remove(&f.replicas, s)
+	if len(f.replicas) == 0 {
 		f.snapshot.Stop()
 		f.spool.Reset()
 	}
@@ -203,13 +193,11 @@ func (e *Engine) snapshotFile(wants *ReplicaLink) []byte {
 }
 
 // describeKeys writes the beginning of a snapshot for a replica.
-func (e *Engine) describeKeys(w *rdb.Writer) {
+func (e core) describeKeys(w *rdb.Writer) {
 	e.describeHistory(w)
 	e.describeOpenSlots(w)
 	e.describeImports(w)
-	if !e.Defects.Has(defect.FunctionsNotCopied) {
-		e.writeLibraries(w)
-	}
+	e.writeLibraries(w)
 }
 
 // WantsSnapshot reports whether a part of the snapshot is still to be written.
@@ -323,19 +311,10 @@ func (e *Engine) sendFile(s *Session) int {
 }
 
 // endFullSync sends the stream that was held back.
-func (e *Engine) endFullSync(s *Session) {
+func (e core) endFullSync(s *Session) {
 	link := s.Replica
 	link.full.forget(s)
 	link.full, link.taken, link.Online = nil, 0, true
-	if link.lostAt != 0 {
-		for link.next < link.lostAt {
-			part := e.Source.At(link.next)
-			part = part[:min(int64(len(part)), link.lostAt-link.next)]
-			s.Reply.Buf = append(s.Reply.Buf, part...)
-			link.next += int64(len(part))
-		}
-		link.next, link.lostAt = e.Source.Offset()+1, 0
-	}
 	e.FeedReplica(s, e.Source.Offset())
 	e.sends(s)
 }

@@ -60,7 +60,8 @@ func TestFullSyncWithWritesBetween(t *testing.T) {
 		t.Fatalf("the snapshot is said to be of offset %s, not %d", d.aux["repl-offset"], start)
 	}
 	replica.Reply.Buf = nil
-	if b.do(s, "INFO", "replication"); replica.Replica.HeldBack() != int(b.Source.Offset()-start) {
+	b.do(s, "INFO", "replication")
+	if replica.Replica.HeldBack() != int(b.Source.Offset()-start) {
 		t.Fatalf("%d bytes are held back, the stream has %d", replica.Replica.HeldBack(), b.Source.Offset()-start)
 	}
 	b.Execute(replica, words("REPLCONF", "ACK", fmt.Sprint(start)))

@@ -1,9 +1,6 @@
 package engine
 
-import (
-	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
-)
+import "github.com/clusterspec/clusterspec/reference/clock"
 
 // minReplicas has the options min-replicas-to-write and min-replicas-max-lag.
 type minReplicas struct {
@@ -20,17 +17,15 @@ func (e *Engine) secureWrites() {
 	}
 }
 
-// lacksReplicas reports whether writes are rejected with NOREPLICAS (checkGoodReplicasStatus).
-func (e *Engine) lacksReplicas() bool {
-	return e.minReplicas.replicas > 0 && !e.Defects.Has(defect.MinReplicasIgnored) && !e.replica &&
-		e.goodReplicas() < e.minReplicas.replicas
+// lacksReplicas reports whether writes are rejected with NOREPLICAS (checkGoodReplicasStatus). See REPL-9.
+func (e core) lacksReplicas() bool {
+	return e.minReplicas.replicas > 0 && !e.replica && e.goodReplicas() < e.minReplicas.replicas
 }
 
 // goodReplicas counts the replicas with a recent ACK.
-func (e *Engine) goodReplicas() (n int) {
+func (e core) goodReplicas() (n int) {
 	for _, s := range e.replicas {
-		if (s.Replica.Online || e.Defects.Has(defect.SyncingCounts)) &&
-			e.Now.Mono-s.Replica.AckAt <= e.minReplicas.lag {
+		if s.Replica.Online && e.Now.Mono-s.Replica.AckAt <= e.minReplicas.lag {
 			n++
 		}
 	}

@@ -3,7 +3,6 @@ package engine
 import (
 	"strconv"
 
-	"github.com/clusterspec/clusterspec/reference/defect"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
@@ -60,7 +59,7 @@ func appendSelect(dst []byte, database int) []byte {
 }
 
 // Propagate sends a command to replicas and the append-only file: at once, or with the other changes of the running
-// request.
+// request. See REPL-1, REPL-16.
 func (e *Engine) Propagate(args ...[]byte) {
 	e.propagate(args...)
 	if e.depth == 0 {
@@ -118,8 +117,8 @@ func (e *Engine) propagate(args ...[]byte) {
 	}
 }
 
-// flushOutgoing sends the changes of a finished request.
-func (e *Engine) flushOutgoing() {
+// flushOutgoing sends the changes of a finished request. See REPL-13.
+func (e core) flushOutgoing() {
 	o := &e.outgoing
 	if o.commands == 0 && o.forFile == nil {
 		return
@@ -133,13 +132,13 @@ func (e *Engine) flushOutgoing() {
 	}
 	// a replica relays its primary's stream instead
 	if o.commands > 0 && e.follows() && !e.replica {
-		e.sendOutgoing(o.commands > 1 && !o.apart && !e.Defects.Has(defect.ExecReplicatedWithoutMulti))
+		e.sendOutgoing(o.commands > 1 && !o.apart)
 	}
 	o.buf, o.commands, o.apart, o.isMessage = o.buf[:0], 0, false, false
 }
 
 // sendOutgoing writes the collected changes to the stream.
-func (e *Engine) sendOutgoing(together bool) {
+func (e core) sendOutgoing(together bool) {
 	o := &e.outgoing
 	before := e.Source.Offset()
 	if head := e.appendHead(nil, o.selected != o.first, o.first, together); len(head) > 0 {
@@ -154,9 +153,6 @@ func (e *Engine) sendOutgoing(together bool) {
 		e.send(streamExec)
 	}
 	o.sent += int64(e.Source.Offset()-before) * int64(len(e.replicas))
-	if s := e.caller; e.Defects.Has(defect.WaitSkipsScripts) && s != nil && s.lastCommand.Flags.Has(Write) {
-		s.following.direct = e.Source.Offset()
-	}
 }
 
 // appendHead appends SELECT, if needed, and MULTI, in the order of the emulated release.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/clusterspec/clusterspec/reference/clock"
-	"github.com/clusterspec/clusterspec/reference/defect"
 )
 
 // Relay sends a part of our primary's stream, unchanged, to our replicas after it was applied.
@@ -18,8 +17,8 @@ func (e *Engine) Following() int { return len(e.replicas) }
 
 // PingReplicas sends PING to replicas. It does nothing on a replica, which relays its primary's pings, and while writes
 // are paused, as the offset must not grow.
-func (e *Engine) PingReplicas() {
-	if !e.replica && len(e.replicas) > 0 && (!e.pauses.stopWrites() || e.Defects.Has(defect.PingsInHandover)) {
+func (e core) PingReplicas() {
+	if !e.replica && len(e.replicas) > 0 && !e.pauses.stopWrites() {
 		e.tellReplicas([]byte("ping"))
 	}
 }
@@ -32,7 +31,7 @@ func (e *Engine) DropReplicas() {
 	}
 }
 
-// DropSilentReplicas closes the links of replicas without an ACK within timeout (repl-timeout).
+// DropSilentReplicas closes the links of replicas without an ACK within timeout (repl-timeout). See REPL-12.
 func (e *Engine) DropSilentReplicas(timeout clock.Millis) {
 	for _, s := range append([]*Session(nil), e.replicas...) {
 		if s.Replica.awaitsSnapshot() || s.Replica.WantsSnapshot() && e.bufferOf(s) == 0 {

@@ -8,6 +8,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/replication"
 )
 
+// See REPL-6.
 func role(c *Call) {
 	if link, ok := c.primaryLink(); ok {
 		roleOfReplica(c, link)

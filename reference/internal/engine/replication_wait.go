@@ -1,12 +1,11 @@
 package engine
 
-import "github.com/clusterspec/clusterspec/reference/defect"
-
-func waitForReplicas(c *Call) {
-	if c.replica && !c.Defects.Has(defect.ReplicaWaits) {
+// See REPL-5.
+func (c coreCall) waitForReplicas() {
+	if c.replica {
 		c.Error("ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica " +
-			"is configured " +
-			"to be writable (which is not the default) writes to replicas are just local and are not propagated.")
+			"is configured to be writable (which is not the default) writes to replicas are just local and are not " +
+			"propagated.")
 		return
 	}
 	wants, ok := c.IntArg(1)
@@ -19,11 +18,7 @@ func waitForReplicas(c *Call) {
 	}
 	f := &c.Session.following
 	upTo := f.written
-	if c.Defects.Has(defect.WaitSkipsScripts) {
-		upTo = f.direct
-	}
-	if have := c.replicasWith(upTo); int64(have) >= wants || c.InTransaction ||
-		c.Defects.Has(defect.WaitEndsEarly) {
+	if have := c.replicasWith(upTo); int64(have) >= wants || c.InTransaction {
 		c.Reply.Int(int64(have))
 		return
 	}
@@ -69,9 +64,9 @@ func (e *Engine) endWaits() {
 }
 
 // replicasWith counts the replicas that have reached an offset.
-func (e *Engine) replicasWith(offset int64) (n int) {
+func (e core) replicasWith(offset int64) (n int) {
 	for _, s := range e.replicas {
-		if s.Replica.Online && (s.Replica.AckOffset >= offset || e.Defects.Has(defect.WaitCountsAllReplicas)) {
+		if s.Replica.Online && s.Replica.AckOffset >= offset {
 			n++
 		}
 	}

@@ -66,11 +66,13 @@ func TestLongScriptThatWrites(t *testing.T) {
 		t.Fatalf("the script: %v, want Blocked", status)
 	}
 	b.runUntil(50)
-	if b.Execute(other, words("SCRIPT", "KILL")); !strings.HasPrefix(string(other.Reply.Buf), "-UNKILLABLE ") {
+	b.Execute(other, words("SCRIPT", "KILL"))
+	if !strings.HasPrefix(string(other.Reply.Buf), "-UNKILLABLE ") {
 		t.Errorf("SCRIPT KILL: %q", other.Reply.Buf)
 	}
 	other.Reply.Buf = nil
-	if b.Execute(other, words("SHUTDOWN")); string(other.Reply.Buf) != "-"+errBusyScript+"\r\n" {
+	b.Execute(other, words("SHUTDOWN"))
+	if string(other.Reply.Buf) != "-"+errBusyScript+"\r\n" {
 		t.Errorf("SHUTDOWN: %q", other.Reply.Buf)
 	}
 	b.runUntil(100_000)

@@ -88,7 +88,8 @@ func TestChosenMembers(t *testing.T) {
 				}
 				total := 0
 				for member, n := range chosen {
-					if total += n; n > 1 && want > 0 {
+					total += n
+					if n > 1 && want > 0 {
 						t.Fatalf("%s %d returns %s twice", name, want, member)
 					}
 				}

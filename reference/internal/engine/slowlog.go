@@ -79,7 +79,8 @@ func (l *slowlog) add(entry slowlogEntry, took clock.Micros) {
 
 // configure sets the number of entries. A log that is off, with a negative threshold, keeps those that it has.
 func (l *slowlog) configure(threshold, most int64) {
-	if l.most = int(most); threshold >= 0 {
+	l.most = int(most)
+	if threshold >= 0 {
 		l.limit(l.most)
 	}
 }

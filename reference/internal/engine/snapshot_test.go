@@ -238,10 +238,12 @@ func TestShutdownHandsOver(t *testing.T) {
 func TestShutdownSafe(t *testing.T) {
 	b := newBench(t, testSetup{})
 	s := b.client()
-	if b.want(s, "-"+errShutdown+"\r\n", "SHUTDOWN", "SAFE"); b.host.down {
+	b.want(s, "-"+errShutdown+"\r\n", "SHUTDOWN", "SAFE")
+	if b.host.down {
 		t.Error("it has ended")
 	}
-	if b.do(s, "SHUTDOWN", "SAFE", "FORCE"); !b.host.down {
+	b.do(s, "SHUTDOWN", "SAFE", "FORCE")
+	if !b.host.down {
 		t.Error("FORCE does not end it")
 	}
 }

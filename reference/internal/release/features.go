@@ -1,6 +1,6 @@
 package release
 
-// The features that commands ask for. docs/versions.md describes those that scenarios see.
+// The features that commands ask for. docs/generated/versions.md describes those that scenarios see.
 const (
 	ACLCheckCmdArity         = Redis80            // redis.acl_check_cmd checks the number of arguments
 	ACLDatabases             = Valkey91           // rules that limit a user to some databases

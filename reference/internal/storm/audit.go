@@ -220,7 +220,8 @@ func (w *world) deleteKey() {
 	c := w.clients[w.choice.IntN(len(w.clients))]
 	k, owner := c.keys[w.choice.IntN(len(c.keys))], w.ownerOf(c.slot)
 	w.insist(owner, "DEL", k.name)
-	if k.before = nil; k.counter != "" {
+	k.before = nil
+	if k.counter != "" {
 		w.insist(owner, "DEL", k.counter)
 	}
 	w.Pass(unsyncedFor)

@@ -61,14 +61,16 @@ func (w *world) kill(m *machine) {
 	switch w.choice.IntN(3) {
 	case 0:
 		w.note("the power of node %s fails", m.name)
-		if m.CutPower(); w.fsync != "always" {
+		m.CutPower()
+		if w.fsync != "always" {
 			for _, member := range w.round.shardOf(m) {
 				w.round.unsynced[member] = w.Now - unsyncedFor
 			}
 		}
 	case 1:
 		m.KillAt(1 + w.choice.IntN(4))
-		if w.Pass(burstLasts); !m.Up {
+		w.Pass(burstLasts)
+		if !m.Up {
 			w.reach(tornWrite)
 		}
 		fallthrough
@@ -92,12 +94,17 @@ func (w *world) shutDown(m *machine) {
 // cut cuts the paths from some nodes to all others, and back if both is set.
 func (w *world) cut(both bool, group ...*machine) {
 	for _, m := range group {
-		w.note("node %s is cut off%s", m.name, map[bool]string{false: ", but still receives"}[both])
+		if both {
+			w.note("node %s is cut off", m.name)
+		} else {
+			w.note("node %s is cut off, but still receives", m.name)
+		}
 		for _, other := range w.machines {
 			if slices.Contains(group, other) {
 				continue
 			}
-			if w.Cut(m.Host, other.Host); both {
+			w.Cut(m.Host, other.Host)
+			if both {
 				w.Cut(other.Host, m.Host)
 			}
 		}

@@ -98,7 +98,8 @@ func (c *caller) call(to *machine, limit time.Duration, commands [][]string, don
 func (w *world) ask(to *machine, command ...string) reply {
 	result, done := reply{text: "no answer", isError: true}, false
 	w.operator.call(to, 3*nodeTimeout, [][]string{command}, func(replies []reply) {
-		if done = true; replies != nil {
+		done = true
+		if replies != nil {
 			result = replies[0]
 		}
 	})

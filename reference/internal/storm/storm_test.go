@@ -22,6 +22,15 @@ func TestTheSameSeedGivesTheSameRun(t *testing.T) {
 	}
 }
 
+// A node with any deliberate error runs the twin of the rules. With one that no history meets, nothing may differ.
+func TestTheTwinIsNeutral(t *testing.T) {
+	for seed := range uint64(8) {
+		if rules, twin := Play(seed, ""), Play(seed, "browsers-answered"); rules.Digest != twin.Digest {
+			t.Errorf("seed %d gives other traffic with the twin: an edit changes a rule without its error", seed)
+		}
+	}
+}
+
 func TestFindsAndShrinksDeliberateErrors(t *testing.T) {
 	var events []event
 	for i, name := range []string{"links-break", "atomic-move", "atomic-move", "atomic-move", "atomic-move",

@@ -104,7 +104,8 @@ func (w *world) struckFailover() {
 	for began := w.Now; t.victim == nil && w.Now-began < 2*nodeTimeout; {
 		w.Pass(10 * time.Millisecond)
 	}
-	if w.round.trap = nil; t.victim != nil {
+	w.round.trap = nil
+	if t.victim != nil {
 		w.Pass(w.UpTo(pick(w, 100*time.Millisecond, nodeTimeout)))
 		w.note("node %s starts", t.victim.name)
 		t.victim.start()

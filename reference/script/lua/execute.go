@@ -498,7 +498,8 @@ reload:
 		case opClosure:
 			*a = t.closure(f, p.programs[i.c]).Value()
 		case opStop:
-			if f.pc = int32(pc); t.stop(int(p.lines[pc-1])) {
+			f.pc = int32(pc)
+			if t.stop(int(p.lines[pc-1])) {
 				return false
 			}
 		}

@@ -114,7 +114,8 @@ func numberEnd(s string) int {
 	}
 	for _, word := range []string{"infinity", "inf", "nan"} {
 		if len(s) >= i+len(word) && strings.EqualFold(s[i:i+len(word)], word) {
-			if i += len(word); word == "nan" {
+			i += len(word)
+			if word == "nan" {
 				i += remarkEnd(s[i:])
 			}
 			return i

@@ -167,7 +167,8 @@ func agreesWithShards(ctx context.Context, v *cluster.View) error {
 		}
 		for _, r := range shard.Slots {
 			for slot := r.From; slot <= r.To; slot++ {
-				if named[slot] = true; primaries == 1 && !slices.Contains(names, owners.Of(slot)) {
+				named[slot] = true
+				if primaries == 1 && !slices.Contains(names, owners.Of(slot)) {
 					return verdict.Violated(v.Of.Name,
 						"node %s gives slot %d to the shard of %v in CLUSTER SHARDS, and to %q in "+
 							"CLUSTER NODES", v.Of.Name, slot, names, owners.Of(slot))

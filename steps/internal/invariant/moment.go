@@ -81,8 +81,10 @@ func describesNodesAlike(ctx context.Context, v *cluster.View) error {
 		case isInShards && strings.HasPrefix(shard.Health, "fail") != l.HasFlag("fail"):
 			return differs(l, "health %q in CLUSTER SHARDS, and %v in CLUSTER NODES", shard.Health, l.Flags)
 		case isInShards && followsAnOwner && l.PrimaryID != "" && isInSlots != (shard.Health == "online"):
-			return differs(l, "health %q in CLUSTER SHARDS, and CLUSTER SLOTS %s it", shard.Health,
-				map[bool]string{true: "lists", false: "does not list"}[isInSlots])
+			if isInSlots {
+				return differs(l, "health %q in CLUSTER SHARDS, and CLUSTER SLOTS lists it", shard.Health)
+			}
+			return differs(l, "health %q in CLUSTER SHARDS, and CLUSTER SLOTS does not list it", shard.Health)
 		}
 	}
 	return nil
@@ -100,7 +102,8 @@ func servesAsListed(ctx context.Context, v *cluster.View) error {
 	var slots []int
 	migrating := map[int]string{}
 	for _, o := range v.Own().Open {
-		if slots = append(slots, o.Slot); o.Migrating {
+		slots = append(slots, o.Slot)
+		if o.Migrating {
 			migrating[o.Slot] = o.Node
 		}
 	}

@@ -184,7 +184,8 @@ func (m *Bus) newerOwner(from int, h Header) int {
 // learnPing applies a PING without gossip, and returns the UPDATE that it causes, if any.
 func (m *Bus) learnPing(from int, h Header) (sent []string) {
 	m.learnEpochs(from, h)
-	if m.Nodes[from].Primary = h.Primary; h.Primary == Nobody {
+	m.Nodes[from].Primary = h.Primary
+	if h.Primary == Nobody {
 		m.learnClaim(from, h.Slots, h.Epoch)
 	}
 	if owner := m.newerOwner(from, h); owner != Nobody && h.Primary == Nobody {

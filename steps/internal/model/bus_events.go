@@ -125,7 +125,8 @@ func (m *Bus) ping(from int, h Header) *Event {
 func (m *Bus) drawClaim(r *rand.Rand) *Event {
 	from := m.drawPeer(r)
 	h := m.HeaderOf(from)
-	if h.Slots = m.drawMore(r, h.Slots); m.IsPrimary(from) {
+	h.Slots = m.drawMore(r, h.Slots)
+	if m.IsPrimary(from) {
 		h.Epoch = m.drawEpoch(r)
 	}
 	h.Current = m.drawEpoch(r)
@@ -162,7 +163,8 @@ func (m *Bus) drawUpdate(r *rand.Rand) *Event {
 	e := m.frameEvent(from, bus.Update, h, " ("+UpdateText(m.Nodes[about].Name, slots, epoch)+")", func(f *bus.Frame) {
 		f.About, f.Claim = m.Nodes[about].ID, bus.Claim{ConfigEpoch: epoch, Slots: slots.Ranges()}
 	})
-	if m.learnEpochs(from, h); epoch > m.Nodes[about].Epoch { // CLAIM-5
+	m.learnEpochs(from, h)
+	if epoch > m.Nodes[about].Epoch { // CLAIM-5
 		m.Nodes[about].Epoch = epoch
 		m.learnClaim(about, slots, epoch)
 	}
@@ -182,13 +184,15 @@ func (m *Bus) drawGossip(r *rand.Rand) *Event {
 	if failing || !n.Failed && !n.Suspected {
 		g.Port = uint16(1 + r.IntN(9))
 	}
-	if g.Flags |= bus.FlagPrimary; !m.IsPrimary(about) {
+	g.Flags |= bus.FlagPrimary
+	if !m.IsPrimary(about) {
 		g.Flags ^= bus.FlagPrimary | bus.FlagReplica
 	}
 	h := m.HeaderOf(from)
 	text := fmt.Sprintf(" (%s is %s, at port %d)", n.Name, [...]string{"well", "fail?", "fail"}[state], g.Port)
 	e := m.frameEvent(from, bus.Ping, h, text, func(f *bus.Frame) { f.Gossip = []bus.Gossip{g} })
-	if e.ToSender = m.learnPing(from, h); m.learnReport(from, about, failing) {
+	e.ToSender = m.learnPing(from, h)
+	if m.learnReport(from, about, failing) {
 		e.ToAll = []string{"fail: " + n.Name}
 	}
 	return e
@@ -197,18 +201,24 @@ func (m *Bus) drawGossip(r *rand.Rand) *Event {
 func (m *Bus) drawVoteRequest(r *rand.Rand) *Event {
 	from, forced := m.drawPeer(r), r.IntN(3) == 0
 	h := m.HeaderOf(from)
-	if h.Current = max(m.Current+uint64(r.IntN(4)+1)/2, h.Epoch+1); r.IntN(6) == 0 {
+	h.Current = max(m.Current+uint64(r.IntN(4)+1)/2, h.Epoch+1)
+	if r.IntN(6) == 0 {
 		h.Current = max(m.Current-1, h.Epoch)
 	}
 	if r.IntN(3) == 0 {
 		h.Slots = m.drawMore(r, h.Slots)
 	}
-	e := m.frameEvent(from, bus.VoteRequest, h, map[bool]string{true: " (forced)"}[forced], func(f *bus.Frame) {
+	remark := ""
+	if forced {
+		remark = " (forced)"
+	}
+	e := m.frameEvent(from, bus.VoteRequest, h, remark, func(f *bus.Frame) {
 		if forced {
 			f.Message |= bus.MessageForce
 		}
 	})
-	if m.learnEpochs(from, h); !m.wouldVote(from, h, forced) {
+	m.learnEpochs(from, h)
+	if !m.wouldVote(from, h, forced) {
 		return e
 	}
 	if m.Nodes[h.Primary].votedFor {
@@ -299,7 +309,8 @@ func (m *Bus) drawAssignment(r *rand.Rand) *Event {
 	case !m.IsPrimary(to) || s.HasKey && to != TheNode:
 		return m.adminEvent(replyError, to, "CLUSTER", "SETSLOT", slot, "NODE")
 	}
-	if s.Owner = to; !s.HasKey {
+	s.Owner = to
+	if !s.HasKey {
 		s.migratingTo = Nobody
 	}
 	if to == TheNode && s.importingFrom != Nobody {

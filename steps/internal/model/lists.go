@@ -20,7 +20,8 @@ type listModel struct {
 
 // put stores a list, or deletes the key if it is empty.
 func (m *listModel) put(key string, v []string) {
-	if delete(m.data, key); len(v) > 0 {
+	delete(m.data, key)
+	if len(v) > 0 {
 		m.data[key] = slices.Clone(v)
 	}
 }

@@ -219,7 +219,8 @@ func (m *Routes) Next(r *rand.Rand) ([]string, string) {
 
 // abort makes EXEC fail, if there is a transaction.
 func (m *Routes) abort() {
-	if m.aborted = m.multi; m.multi && m.ClearsQueue {
+	m.aborted = m.multi
+	if m.multi && m.ClearsQueue {
 		m.queue = nil
 	}
 }

@@ -14,7 +14,8 @@ type setModel struct {
 var setWords = append([]string{"3", "4", "-5", "70000", "5000000000", "6", "7"}, modelWords...)
 
 func (m *setModel) put(key string, v map[string]bool) {
-	if delete(m.data, key); len(v) > 0 {
+	delete(m.data, key)
+	if len(v) > 0 {
 		m.data[key] = v
 	}
 }

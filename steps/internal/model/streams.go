@@ -147,7 +147,8 @@ func (m *streamModel) add(r *rand.Rand) ([]string, string) {
 	text := id.String()
 	if r.IntN(3) == 0 { // the node completes the ID
 		text = strconv.Itoa(id.ms) + "-*"
-		if id.seq = 0; id.ms == m.last.ms {
+		id.seq = 0
+		if id.ms == m.last.ms {
 			id.seq = m.last.seq + 1
 		}
 	}

@@ -185,7 +185,8 @@ func (m *stringModel) combine(r *rand.Rand, to string) ([]string, string) {
 			}
 		}
 	}
-	if delete(m.data, to); size > 0 {
+	delete(m.data, to)
+	if size > 0 {
 		m.data[to] = result
 	}
 	return Argv("BITOP", how, to, of), strconv.Itoa(size)

@@ -38,7 +38,8 @@ func (m *zsetModel) ordered(key string) (all []scored) {
 }
 
 func (m *zsetModel) put(key string, v map[string]float64) {
-	if delete(m.data, key); len(v) > 0 {
+	delete(m.data, key)
+	if len(v) > 0 {
 		m.data[key] = v
 	}
 }
@@ -64,7 +65,8 @@ func randomScore(r *rand.Rand) float64 {
 func scoredReply(all []scored, withScores bool) string {
 	var texts []string
 	for _, x := range all {
-		if texts = append(texts, x.word); withScores {
+		texts = append(texts, x.word)
+		if withScores {
 			texts = append(texts, scoreText(x.score))
 		}
 	}
@@ -255,7 +257,8 @@ func (m *zsetModel) choose(r *rand.Rand, key string) (how []string, found []scor
 	all, reversed := m.ordered(key), r.IntN(2) == 0
 	if r.IntN(3) == 0 {
 		first, last := IntIn(r, -14, 14), IntIn(r, -14, 14)
-		if how = Argv(first, last); reversed {
+		how = Argv(first, last)
+		if reversed {
 			how = append(how, "REV")
 			slices.Reverse(all)
 		}
@@ -332,7 +335,8 @@ func (m *zsetModel) combine(r *rand.Rand, to string) ([]string, string) {
 	}
 	var options []string
 	if how != "ZDIFF" {
-		if options = Argv("AGGREGATE", aggregate); weighted {
+		options = Argv("AGGREGATE", aggregate)
+		if weighted {
 			options = append(options, Argv("WEIGHTS", texts)...)
 		}
 	}

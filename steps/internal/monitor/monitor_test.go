@@ -26,7 +26,8 @@ func (s *stage) pass(millis int) { s.now = s.now.Add(time.Duration(millis) * tim
 
 // send completes the header for the sender's first role, unless the frame has flags.
 func (s *stage) send(from, to string, f bus.Frame) {
-	if f.Sender = from; f.Flags == 0 && len(from) > 1 {
+	f.Sender = from
+	if f.Flags == 0 && len(from) > 1 {
 		f.Flags, f.Primary = bus.FlagReplica, from[:1]
 	} else if f.Flags == 0 {
 		f.Flags, f.Slots = bus.FlagPrimary, []wire.SlotRange{{}}
@@ -72,7 +73,8 @@ func TestAFormerIDFailsWithoutAMajority(t *testing.T) {
 	if b := s.Breach(); b != nil {
 		t.Errorf("%+v", b)
 	}
-	if s.send("B", "A1", bus.Frame{Type: bus.Fail, About: "new"}); s.Breach() == nil {
+	s.send("B", "A1", bus.Frame{Type: bus.Fail, About: "new"})
+	if s.Breach() == nil {
 		t.Error("the new id fails without a majority too")
 	}
 }
@@ -142,7 +144,8 @@ func TestEachRuleNoticesItsBreach(t *testing.T) {
 		func(s *stage) { s.claim("B", "C", 2, 6); s.claim("B", "C", 3, 6) },
 	} {
 		s := newStage()
-		if play(s); ruleOf(s.Breach()) != rules[i].text || !IsRule(rules[i].text) {
+		play(s)
+		if ruleOf(s.Breach()) != rules[i].text || !IsRule(rules[i].text) {
 			t.Errorf("want a breach of %q, got %+v", rules[i].text, s.Breach())
 		}
 	}
@@ -153,7 +156,8 @@ func TestARestartedNodeMayForgetAnEpoch(t *testing.T) {
 	s.claim("B", "C", 2, 6)
 	s.Restarted("B", s.now)
 	s.claim("B", "C", 2, 2)
-	if s.claim("B", "C", 3, 3); s.Breach() != nil {
+	s.claim("B", "C", 3, 3)
+	if s.Breach() != nil {
 		t.Errorf("%+v", s.Breach())
 	}
 }
@@ -193,7 +197,8 @@ func TestFailoversAreJudgedByTheProtocolsDelays(t *testing.T) {
 		s := newStage()
 		s.pass(c.declared)
 		s.declare()
-		if s.pass(c.asked); c.lost != nil {
+		s.pass(c.asked)
+		if c.lost != nil {
 			c.lost(s)
 		}
 		s.pass(c.again)

@@ -136,7 +136,8 @@ func kindsNamed(names []string) ([]*kind, error) {
 	var named []*kind
 	var known []string
 	for _, k := range kinds {
-		if known = append(known, k.name); len(names) == 0 || slices.Contains(names, k.name) {
+		known = append(known, k.name)
+		if len(names) == 0 || slices.Contains(names, k.name) {
 			named = append(named, k)
 		}
 	}

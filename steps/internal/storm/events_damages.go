@@ -128,7 +128,8 @@ func (c *crossing) kill(node string) {
 }
 
 func (c *crossing) killForGood() {
-	if c.kill(c.leader); !c.midway {
+	c.kill(c.leader)
+	if !c.midway {
 		c.await(`node %s marks node %s as "fail"`, c.target, c.leader)
 	}
 }

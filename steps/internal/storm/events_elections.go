@@ -44,7 +44,8 @@ const (
 // the elections, unless the bus has faults or a node looks at its clock only once a second.
 func (s *script) demandTimelyFailover(shard int, successor string) {
 	failed := s.primary[shard]
-	if s.demandFailover(shard, successor); s.canWatchBus() && !s.round.disturbsBus && !s.has[slowClock] {
+	s.demandFailover(shard, successor)
+	if s.canWatchBus() && !s.round.disturbsBus && !s.has[slowClock] {
 		s.need(canProxy)
 		s.add(demand, "node %s was replaced as soon as the protocol allows", failed)
 	}

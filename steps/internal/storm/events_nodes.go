@@ -114,7 +114,8 @@ func (s *script) prepareRestart(e event, who string) (kill bool) {
 	if !s.can[canKill] || !s.maybe(e, "kill") {
 		return false
 	}
-	if s.need(canKill); s.can[syncOption.String()] && e.number("fsync", 4) > 0 {
+	s.need(canKill)
+	if s.can[syncOption.String()] && e.number("fsync", 4) > 0 {
 		s.set(syncOption, who)
 	}
 	return true

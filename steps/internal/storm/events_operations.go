@@ -126,7 +126,8 @@ func (c *crossing) write(op operation, d *damage) {
 		if i == 0 && !c.midway {
 			c.strike(d)
 		}
-		if c.ask(request[0], request[1]); i == 0 && c.midway {
+		c.ask(request[0], request[1])
+		if i == 0 && c.midway {
 			c.strike(d)
 		}
 		c.add(demand, "a supervisor restarts the nodes that shut down, and an operator cancels what is held up for %d "+
@@ -139,7 +140,8 @@ func (c *crossing) write(op operation, d *damage) {
 
 func (c *crossing) prepare(op operation, d *damage) {
 	c.writeKeys(notedKeys)
-	if c.set(noMigration, "every node"); !d.elects {
+	c.set(noMigration, "every node")
+	if !d.elects {
 		c.set(noElections, "every node")
 	}
 	if op.adds {
@@ -158,7 +160,8 @@ func (c *crossing) writeKeys(count int) {
 // strike does the damage, and notes the keys that have survived it. No controller can take back a command that it sent
 // before the damage, so that gets time to arrive.
 func (c *crossing) strike(d *damage) {
-	if d.strike(c); c.midway {
+	d.strike(c)
+	if c.midway {
 		c.try("for 1 node timeout no audited client gets an unexpected error")
 	}
 	c.try("the keys of slots %d-%d that any running node has are noted", c.first, c.last)

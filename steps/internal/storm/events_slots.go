@@ -50,7 +50,8 @@ func (s *script) move(e event) {
 		s.open(t)
 		s.wait(1)
 	}
-	if s.moveSlots(t, t.first); s.can[canCount] { // or its claim could lose against an older one
+	s.moveSlots(t, t.first)
+	if s.can[canCount] { // or its claim could lose against an older one
 		s.do("within %d node timeouts node %s has the greatest config epoch", patience, t.target)
 	}
 	if e.number("edge", 2) == 0 && s.maybe(e, "last slot") {

@@ -75,7 +75,8 @@ func judge(s *script, played *record.Played) *outcome {
 		expected = result.Failure.Expected[0]
 	}
 	o.cause, o.timeless = generalized(expected), wrongData.MatchString(expected)
-	if o.rule = "expected " + expected; at < 0 {
+	o.rule = "expected " + expected
+	if at < 0 {
 		return o
 	}
 	l := s.lines[at]

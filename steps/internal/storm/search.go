@@ -157,7 +157,8 @@ func (s *search) investigate(ctx context.Context, number int, failed *outcome) {
 	s.update(func() {
 		f = s.summary.findingFor(failed, knownFault(s.player, failed))
 		f.Histories = append(f.Histories, number)
-		if f.witness(failed); f.script == nil {
+		f.witness(failed)
+		if f.script == nil {
 			f.show(script, failed)
 			s.Changed(s.summary, f)
 		}

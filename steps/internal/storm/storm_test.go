@@ -189,7 +189,8 @@ func TestEveryOperationMeetsEveryDamageLast(t *testing.T) {
 			if e.kind.class != final {
 				continue
 			}
-			if met[[2]string{e.kind.name, s.damageOf(e).name}] = true; i < len(events)-1 {
+			met[[2]string{e.kind.name, s.damageOf(e).name}] = true
+			if i < len(events)-1 {
 				t.Fatalf("history %d goes on after a damage: %s", number, s.title())
 			}
 		}
@@ -218,7 +219,8 @@ func TestHistoriesDependOnlyOnTheSeed(t *testing.T) {
 	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
 	drawn := map[string]bool{}
 	for number := range 500 {
-		if can[canUpgrade] = true; number == 450 {
+		can[canUpgrade] = true
+		if number == 450 {
 			can[adapts(target.Move)], can[adapts(target.Promote)] = true, true
 		}
 		text := func(seed uint64) string {

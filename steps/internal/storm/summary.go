@@ -166,7 +166,8 @@ func (s *Summary) findingFor(o *outcome, known *Known) *Finding {
 
 // witness adds a failure, and decides the status.
 func (f *Finding) witness(o *outcome) {
-	if f.certain = f.certain || o.crashed; o.counts() {
+	f.certain = f.certain || o.crashed
+	if o.counts() {
 		f.witnesses++
 	} else {
 		f.stalled++
@@ -250,6 +251,8 @@ func (s *Summary) Verdict() (code int, reason string) {
 		return reports.ExitUnexpected, text.Plural(s.count(Confirmed), "finding")
 	case s.Interrupted:
 		return reports.ExitInconclusive, "the storm was interrupted"
+	case !s.Target.Joined && !s.Target.Broken:
+		return reports.ExitNothing, "the target cannot be tested: " + text.FirstLine(s.Target.Reason)
 	case !s.Target.Joined:
 		return reports.ExitHarness, "the target cannot be tested: " + text.FirstLine(s.Target.Reason)
 	case s.runs(reports.HarnessError) > 0:

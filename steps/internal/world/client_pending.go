@@ -108,7 +108,8 @@ func (w *World) AddBlockedClient(m *cluster.Member, name string, args []string) 
 		if parse.Number(now["blocked_clients"]) > parse.Number(before["blocked_clients"]) {
 			return nil
 		}
-		if x.Receive(w.Ctx, cluster.PollInterval); x.Got != nil || x.Err != nil {
+		x.Receive(w.Ctx, cluster.PollInterval)
+		if x.Got != nil || x.Err != nil {
 			break
 		}
 	}

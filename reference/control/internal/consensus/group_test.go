@@ -159,7 +159,8 @@ func (w *world) land(f flight) {
 		if c.config.Own.Raft != f.Address || c.cut || sender == nil || sender.cut || w.rng.Float64() < w.loss {
 			continue
 		}
-		if err = c.Receive(w.now, f.Packet); c.doomed {
+		err = c.Receive(w.now, f.Packet)
+		if c.doomed {
 			c.Machine, c.doomed = nil, false
 		} else {
 			w.drive(c)
@@ -187,7 +188,8 @@ func (w *world) pass(d time.Duration) {
 		acting := 0
 		for _, c := range w.running() {
 			c.Wake(w.now)
-			if w.drive(c); w.now.Before(c.Until(w.now)) {
+			w.drive(c)
+			if w.now.Before(c.Until(w.now)) {
 				acting++
 			}
 		}

@@ -62,7 +62,8 @@ func (o *operator) work() {
 	}
 	change.Mark = o.mark()
 	if done, _ := o.try(c, change); done {
-		if o.todo = o.todo[1:]; change.Remove && o.rng.IntN(2) == 0 { // or it is left running
+		o.todo = o.todo[1:]
+		if change.Remove && o.rng.IntN(2) == 0 { // or it is left running
 			o.all[change.ID-1] = nil
 		}
 	}
@@ -84,7 +85,8 @@ func TestRandomHistories(t *testing.T) {
 			}
 			w.loss = 0
 			for _, c := range w.installed() {
-				if c.cut, c.doomed = false, false; c.Machine == nil {
+				c.cut, c.doomed = false, false
+				if c.Machine == nil {
 					w.start(c)
 				}
 			}
@@ -172,7 +174,8 @@ func TestLeaderWithoutMajorityIsNotReady(t *testing.T) {
 	}
 	w.pass(1500 * time.Millisecond)
 	w.expect(leader.Problem(w.now), "connection refused")
-	if w.pass(3 * time.Second); leader.Leader() != 0 {
+	w.pass(3 * time.Second)
+	if leader.Leader() != 0 {
 		t.Error("it has not stepped down")
 	}
 }

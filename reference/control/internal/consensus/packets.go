@@ -166,7 +166,8 @@ func (m *Machine) Delivered(now time.Time, p Packet, err error) (news bool) {
 	}
 	m.member.Unsent(p.To(), snapshot)
 	if refusal := (*journal.Refusal)(nil); errors.As(err, &refusal) && refusal.Status == statusExcluded {
-		if m.excluded = errForgotten; refusal.Reason == errRemoved.Error() {
+		m.excluded = errForgotten
+		if refusal.Reason == errRemoved.Error() {
 			m.excluded = errRemoved
 		}
 	}

@@ -103,7 +103,8 @@ func changeOf(command []string) change {
 		c.effect, c.slots = assigns, slotsIn(arg(0), arg(0))
 	case name == "CLUSTER SETSLOT":
 		c.effect = map[string]effect{"NODE": claims, "MIGRATING": sends, "IMPORTING": receives}[arg(1)]
-		if c.other, c.slots = arg(2), slotsIn(arg(0), arg(0)); c.effect == reads {
+		c.other, c.slots = arg(2), slotsIn(arg(0), arg(0))
+		if c.effect == reads {
 			c.effect = configures
 		}
 	case name == "CLUSTER MIGRATESLOTS" && len(args) > 3:

@@ -92,7 +92,8 @@ func Electable(seen *topology.Cluster, replica *topology.Member) error {
 		if seen.SlotsOf(primary.ID).Empty() {
 			continue
 		}
-		if voters++; !primary.Answers {
+		voters++
+		if !primary.Answers {
 			continue
 		}
 		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && n.Primary == replica.Primary {

@@ -75,7 +75,8 @@ func TestStrangers(t *testing.T) {
 		for id := range Strangers(c.answers, c.before) {
 			got = append(got, id)
 		}
-		if slices.Sort(got); !slices.Equal(got, c.want) {
+		slices.Sort(got)
+		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: the strangers are %v, want %v", name, got, c.want)
 		}
 	}

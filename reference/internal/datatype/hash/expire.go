@@ -179,9 +179,17 @@ func (x *expiryOfFields) parse(c *engine.Call, unit engine.ExpiryUnit) (ok bool)
 			}
 			continue
 		}
-		flag := map[bool]*bool{engine.Is(word, "NX"): &x.condition.IfNone, engine.Is(word, "XX"): &x.condition.IfSome,
-			engine.Is(word, "GT"): &x.condition.IfLater, engine.Is(word, "LT"): &x.condition.IfSooner}[true]
-		if flag == nil {
+		var flag *bool
+		switch {
+		case engine.Is(word, "NX"):
+			flag = &x.condition.IfNone
+		case engine.Is(word, "XX"):
+			flag = &x.condition.IfSome
+		case engine.Is(word, "GT"):
+			flag = &x.condition.IfLater
+		case engine.Is(word, "LT"):
+			flag = &x.condition.IfSooner
+		default:
 			c.Error(fmt.Sprintf("ERR unknown argument: %s", engine.CString(word, len(word))))
 			return false
 		}

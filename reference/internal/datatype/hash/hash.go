@@ -278,7 +278,8 @@ func hdel(c *engine.Call) {
 			if !hash.Delete(field) {
 				continue
 			}
-			if deleted++; c.NotifiesFields() {
+			deleted++
+			if c.NotifiesFields() {
 				gone = append(gone, field)
 			}
 		}

@@ -162,7 +162,8 @@ func moveOrWait(c *engine.Call, deadline clock.Millis, from, to end, plain func(
 		if c.WasBlocked() && c.Defects.Has(defect.BlockedForgetEnd) {
 			to = left
 		}
-		if moveFrom(c, source, from, to); c.Changes > 0 {
+		moveFrom(c, source, from, to)
+		if c.Changes > 0 {
 			c.Rewrite(plain(c)...)
 		}
 	}

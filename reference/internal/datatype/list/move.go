@@ -174,7 +174,8 @@ func popFrom(c *engine.Call, key []byte, list *keyspace.List, p popSeveral) {
 	c.Reply.Array(2)
 	c.Reply.Bulk(key)
 	popped := popElements(c, key, list, p.from, p.most)
-	if c.Rewritten = true; !c.Defects.Has(defect.MPopNotReplicated) {
+	c.Rewritten = true
+	if !c.Defects.Has(defect.MPopNotReplicated) {
 		c.Rewrite(p.from.popWord(), key, strconv.AppendInt(nil, int64(popped), 10))
 	}
 }

@@ -290,7 +290,8 @@ func getdel(c *engine.Call) {
 	}
 	c.Delete(c.Args[1])
 	c.Changed(1)
-	if c.Rewritten = true; !c.Defects.Has(defect.GetdelNotReplicated) {
+	c.Rewritten = true
+	if !c.Defects.Has(defect.GetdelNotReplicated) {
 		c.Rewrite(engine.WordDel, c.Args[1])
 	}
 }
@@ -337,7 +338,8 @@ func getex(c *engine.Call) {
 	case o.persist && v.ExpireAt != 0:
 		c.StoreExpiry(key, 0)
 		c.Changed(1)
-		if c.Rewritten = true; !c.Defects.Has(defect.GetexPersistNotReplicated) {
+		c.Rewritten = true
+		if !c.Defects.Has(defect.GetexPersistNotReplicated) {
 			c.Rewrite(wordPersist, key)
 		}
 	}

@@ -352,7 +352,8 @@ func xpending(c *engine.Call) {
 		if minIdle, ok = c.IntArg(i + 1); !ok {
 			return
 		}
-		if i += 2; len(c.Args) < 8 {
+		i += 2
+		if len(c.Args) < 8 {
 			c.Error(engine.ErrSyntax)
 			return
 		}

@@ -191,7 +191,8 @@ func (q *scoredQuery) option(c *engine.Call, i int, allowed scoredOptions) int {
 		return 1 + len(q.sources)
 	case allowed.weights && left > 1 && engine.Is(word, "AGGREGATE"):
 		q.counts = engine.Is(c.Args[i+1], "COUNT") && !c.Lacks(release.AggregateCount)
-		if q.aggregate = aggregateNamed(c.Args[i+1]); q.counts {
+		q.aggregate = aggregateNamed(c.Args[i+1])
+		if q.counts {
 			q.aggregate = sumScores
 		}
 		if q.aggregate == nil {

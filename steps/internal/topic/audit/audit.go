@@ -100,7 +100,8 @@ func (a *audit) BeforeFault(kind string, nodes []string) {
 			a.round.down[name] = shutdown{time.Now(), kept}
 		}
 		isPrimary := a.lines[name].SlotCount() > 0 && !a.replaced[name]
-		if a.round.fault(kind, name, isPrimary); kind == "restart" {
+		a.round.fault(kind, name, isPrimary)
+		if kind == "restart" {
 			a.restart(name, isPrimary)
 		}
 		a.mutex.Unlock()
@@ -212,7 +213,8 @@ func (a *audit) replicasOf(node string) int {
 func (a *audit) beginRound() {
 	primaries := map[string]string{}
 	for name, line := range a.lines {
-		if primaries[name] = name; a.names[line.PrimaryID] != "" {
+		primaries[name] = name
+		if a.names[line.PrimaryID] != "" {
 			primaries[name] = a.names[line.PrimaryID]
 		}
 	}

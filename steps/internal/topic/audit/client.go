@@ -55,7 +55,8 @@ func newClient(a *audit, slot, database, keys int, seed uint64) *client {
 	for i, kind := range a.load.kinds(keys) {
 		k := &key{name: c.name(i), kind: kind, slot: slot}
 		k.begin(make([]content, len(k.names())))
-		if c.keys = append(c.keys, k); kind.isAwaited() {
+		c.keys = append(c.keys, k)
+		if kind.isAwaited() {
 			c.waiters[k] = newWaiter(c.another(), k)
 		}
 	}

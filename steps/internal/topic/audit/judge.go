@@ -98,7 +98,8 @@ func (k *key) judgeElements(name string, before, got []int64, allowed allowance)
 	var ordered []int64 // the elements whose order is known
 	find := func(v int64) bool {
 		found := left[v]
-		if delete(left, v); found {
+		delete(left, v)
+		if found {
 			ordered = append(ordered, v)
 		} else {
 			lost++
@@ -174,7 +175,8 @@ func (k *key) judgeRegister(got content, allowed allowance) (lost int, b *breach
 			break
 		}
 		if w.outcome == acknowledged {
-			if lost++; kept == nil && !allowed.mayLose(w) {
+			lost++
+			if kept == nil && !allowed.mayLose(w) {
 				kept = w
 			}
 		}

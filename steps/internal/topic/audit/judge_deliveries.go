@@ -27,7 +27,8 @@ func (k *key) judgeTakings(t takings, left []int64, allowed allowance) (lost int
 	}
 	excused := t.unanswered
 	if k.kind == tailedStream { // its reader takes nothing away, but skips what is older than a lost entry
-		if excused = 0; !allowed.calm {
+		excused = 0
+		if !allowed.calm {
 			return 0, nil
 		}
 	}
@@ -35,7 +36,8 @@ func (k *key) judgeTakings(t takings, left []int64, allowed allowance) (lost int
 		if w.outcome != acknowledged || taken[w.number] != nil || k.kind.isPopped() && slices.Contains(left, w.number) {
 			continue
 		}
-		if lost++; allowed.everything || allowed.mayLose(w) {
+		lost++
+		if allowed.everything || allowed.mayLose(w) {
 			continue
 		}
 		if excused--; excused < 0 {

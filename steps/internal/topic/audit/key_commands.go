@@ -92,7 +92,8 @@ func (k *key) commands(w *write, r *rand.Rand, with load) [][]string {
 		if r.IntN(3) == 0 {
 			return [][]string{{"DEL", k.name}}
 		}
-		if w.result.values = []int64{w.number}; with.expiries {
+		w.result.values = []int64{w.number}
+		if with.expiries {
 			w.result.expiry = expiries[r.IntN(len(expiries))]
 		}
 		if w.result.expiry != never {

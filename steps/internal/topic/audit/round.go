@@ -62,7 +62,8 @@ func newRound(primaries map[string]string) *round {
 		suspected: map[string]bool{}, down: map[string]shutdown{}, restarted: map[string]bool{},
 		disturbed: map[string]bool{}, crossings: map[string]*crossing{}}
 	for name, primary := range primaries {
-		if r.shards[name] = r.shardOf(primary); name != primary {
+		r.shards[name] = r.shardOf(primary)
+		if name != primary {
 			r.shards[name].replicas++
 		}
 	}

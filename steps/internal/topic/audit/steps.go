@@ -228,7 +228,8 @@ func (t *topic) awaitReceivers() error {
 			if last[r] != nil && r.has(last[r]) {
 				return
 			}
-			if last[r] = send(); first == nil {
+			last[r] = send()
+			if first == nil {
 				first = t.Check("", false, fmt.Sprintf("one that waits for %s at node %s, while node %s is written to",
 					name, r.place(), last[r].node), rule)
 			}

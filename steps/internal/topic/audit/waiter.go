@@ -169,7 +169,8 @@ func (w *waiter) dismiss(writer *caller) {
 	}
 	w.taking.Lock()
 	defer w.taking.Unlock()
-	if w.dismissed = nil; leaves {
+	w.dismissed = nil
+	if leaves {
 		w.taken.unanswered++
 	}
 }

@@ -110,7 +110,8 @@ func (a *audit) notePromotion(name, primary string) {
 	}
 	a.observe(o)
 	delete(a.replaced, name)
-	if a.replaced[primary] = a.lines[primary].PrimaryID == ""; len(a.lines[primary].Open) > 0 {
+	a.replaced[primary] = a.lines[primary].PrimaryID == ""
+	if len(a.lines[primary].Open) > 0 {
 		o.State = record.OpenSlotFailover
 		a.observe(o)
 	}

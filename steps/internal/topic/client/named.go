@@ -124,7 +124,8 @@ func (t *topic) monitorShows(x *world.NamedClient, command, by string) error {
 	defer cancel()
 	for ctx.Err() == nil {
 		x.Got = nil
-		if x.Receive(ctx, namedLimit); x.Got == nil {
+		x.Receive(ctx, namedLimit)
+		if x.Got == nil {
 			break
 		}
 		parts := monitorLine.FindStringSubmatch(x.Got.Text)

@@ -216,7 +216,8 @@ func (t *topic) isMonitored(command string) error {
 		if next.Got == nil {
 			return t.Check(x.On.Name, false, last, "a line with "+shown)
 		}
-		if last = next.Got.String(); next.Got.Kind == wire.Simple && strings.HasSuffix(next.Got.Text, shown) {
+		last = next.Got.String()
+		if next.Got.Kind == wire.Simple && strings.HasSuffix(next.Got.Text, shown) {
 			return t.Check(x.On.Name, true, "")
 		}
 	}

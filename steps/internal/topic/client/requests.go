@@ -86,7 +86,8 @@ func (t *topic) receives(which, want string) error {
 	if x.Conn == nil {
 		return verdict.InvalidStep("%s client has sent nothing without waiting", which)
 	}
-	if x.Receive(t.Ctx, cluster.PollInterval); x.Got == nil {
+	x.Receive(t.Ctx, cluster.PollInterval)
+	if x.Got == nil {
 		return t.Check(x.On.Name, false, x.WhyNoReply(), want)
 	}
 	t.Last = world.Reply{From: x.On, Request: x.Request, Value: *x.Got}

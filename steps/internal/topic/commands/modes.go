@@ -158,7 +158,8 @@ func (t *topic) runInMode(
 			}
 		}
 		b := &batch{t: t, m: m}
-		if b.addResolved(request, prefix); b.err != nil {
+		b.addResolved(request, prefix)
+		if b.err != nil {
 			return result, b.err
 		}
 		sent = append(sent, wrapInMode(mode, b.requests[0], keys)...)

@@ -138,7 +138,8 @@ func (t *topic) progress() (p operationState, answer string, err error) {
 	if err := json.Unmarshal(data, &p); err != nil {
 		return p, "", t.Check("", false, string(data), "an operation")
 	}
-	if t.polls++; p.Progress < t.maxProgress && t.decreased == "" {
+	t.polls++
+	if p.Progress < t.maxProgress && t.decreased == "" {
 		t.decreased = string(data)
 	}
 	t.maxProgress = max(t.maxProgress, p.Progress)

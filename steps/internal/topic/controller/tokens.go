@@ -31,7 +31,8 @@ func (t *topic) useToken(role string) error {
 	if err != nil {
 		return err
 	}
-	if c.token = ""; role != "" {
+	c.token = ""
+	if role != "" {
 		c.token = tokenOf(role)
 	}
 	return nil

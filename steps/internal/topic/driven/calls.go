@@ -150,7 +150,8 @@ func (t *topic) sendOften(command string, times int) error {
 			}
 		}
 	}
-	if t.outcome = "ok"; len(failed) > 0 {
+	t.outcome = "ok"
+	if len(failed) > 0 {
 		t.last, t.outcome = failed[0], fmt.Sprintf("%d of %d fail", len(failed), times)
 	}
 	return t.faultsHaveHit()
@@ -212,7 +213,8 @@ func (t *topic) repeatWhileRedirected(command string) error {
 	for err == nil {
 		began := time.Now()
 		err = t.perform(r)
-		if t.since = began; err != nil || t.redirection() == "" ||
+		t.since = began
+		if err != nil || t.redirection() == "" ||
 			time.Since(t.StepBegan) > min(callLimit, t.Patience) {
 			break
 		}
@@ -227,7 +229,8 @@ func (t *topic) repeatUntilAnswered(command, name string) error {
 	for err == nil {
 		began := time.Now()
 		err = t.perform(r)
-		if t.since = began; t.readAt(name) != "" {
+		t.since = began
+		if t.readAt(name) != "" {
 			t.outcome = seconds(time.Since(t.StepBegan))
 			break
 		} else if time.Since(t.StepBegan) > callLimit {

@@ -46,7 +46,8 @@ type doom struct {
 func (d *doom) strike(ctx context.Context, atMoment bool) {
 	d.once.Do(func() {
 		now := time.Now()
-		if d.err = d.killer.Kill(ctx); atMoment {
+		d.err = d.killer.Kill(ctx)
+		if atMoment {
 			d.at.Store(&now)
 		}
 	})
@@ -121,7 +122,8 @@ func (t *topic) onSave(m *cluster.Member, isMoment func(text string) bool, strik
 	reading.Go(func() {
 		for ; ctx.Err() == nil; time.Sleep(confPoll) {
 			if text, err := reader.NodesConf(); err == nil && text != last {
-				if last = text; isMoment(text) {
+				last = text
+				if isMoment(text) {
 					strike()
 					return
 				}
@@ -159,7 +161,8 @@ func (t *topic) killAtSavedReplica(subject, name string) error {
 // awaitKills waits for the moments of all doomed nodes. Whether these come is up to the server, so it is no check.
 func (t *topic) awaitKills(timeouts int) error {
 	dooms := t.dooms
-	if t.dooms = nil; len(dooms) == 0 {
+	t.dooms = nil
+	if len(dooms) == 0 {
 		return verdict.InvalidStep(`no node waits for a moment; begin with "node A will be killed as soon as ..."`)
 	}
 	isWaiting := func(d *doom) bool { return d.at.Load() == nil }
@@ -174,7 +177,8 @@ func (t *topic) awaitKills(timeouts int) error {
 		d.strike(t.Ctx, false)
 		d.stop()
 		t.markDown([]*cluster.Member{d.member})
-		if errs = append(errs, d.err); !isWaiting(d) {
+		errs = append(errs, d.err)
+		if !isWaiting(d) {
 			t.Observed = append(t.Observed, record.Observation{At: *d.at.Load(), State: record.KilledAtMoment,
 				Node: d.member.Name})
 		}

@@ -238,7 +238,8 @@ func (run *busModelRun) checkEvent(e *model.Event) error {
 		if n == e.From && (e.FrameType == bus.VoteRequest || !m.IsPrimary(n)) {
 			sent[n] = slices.DeleteFunc(sent[n], func(s string) bool { return strings.HasPrefix(s, "update") })
 		}
-		if run.puppets[n].Log.Clear(); m.Nodes[n].Known {
+		run.puppets[n].Log.Clear()
+		if m.Nodes[n].Known {
 			to := "frames to " + m.Nodes[n].Name + ": "
 			err = t.CheckEqual(run.node.Name, fmt.Sprint(to, sent[n]), fmt.Sprint(to, want))
 		}
@@ -333,7 +334,10 @@ func (run *busModelRun) checkReplies() error {
 		get := []string{"GET", model.Keys[i]}
 		requests = append(requests, []string{"ASKING"}, get, get,
 			[]string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(model.Slots[i])})
-		keys := map[bool]string{false: "0", true: "1"}[s.HasKey]
+		keys := "0"
+		if s.HasKey {
+			keys = "1"
+		}
 		want = append(want, model.ReplyOK, m.Read(i, true), m.Read(i, false), keys)
 	}
 	for _, n := range m.Nodes[model.FirstPeer:] {
@@ -362,7 +366,11 @@ func (*busModelRun) infoText(info map[string]string) string {
 
 func info(m *model.Bus) map[string]string {
 	size, _ := m.Voters()
-	return map[string]string{"cluster_state": map[bool]string{false: "fail", true: "ok"}[m.IsUp()],
+	state := "fail"
+	if m.IsUp() {
+		state = "ok"
+	}
+	return map[string]string{"cluster_state": state,
 		"cluster_size": strconv.Itoa(size), "cluster_current_epoch": fmt.Sprint(m.Current)}
 }
 
