@@ -24,5 +24,5 @@ func TestTablesOfRungs(t *testing.T) {
 		table += row(strconv.Itoa(i+1), r.Name, r.Means,
 			strings.Join(r.Needs, ", "), r.Why, r.Rung)
 	}
-	goldenParts(t, "ladder.md", tableBegins, table)
+	goldenParts(t, "generated/rungs.md", tableBegins, table)
 }

@@ -42,6 +42,29 @@ func TestPagesAreNarrow(t *testing.T) {
 	}
 }
 
+// TestTheManualIsShort counts as wc -w does, without the protocol and the generated pages.
+func TestTheManualIsShort(t *testing.T) {
+	words := 0
+	for _, page := range allPages(t) {
+		if folder := filepath.Dir(page); folder == "." || folder == ".." {
+			words += len(strings.Fields(read(t, page)))
+		}
+	}
+	if words >= 32000 {
+		t.Errorf("the manual has %d words: cut as much as you add", words)
+	}
+}
+
+// TestPublishedFilesAreSmall: each publication adds them to the history again.
+func TestPublishedFilesAreSmall(t *testing.T) {
+	files, _ := filepath.Glob("../reports/published/*/*.json*")
+	for _, file := range append(files, "../reports/published/defects.json") {
+		if size := len(read(t, file)); size >= 1e6 {
+			t.Errorf("%s has %d bytes: use .ci/pack-report", file, size)
+		}
+	}
+}
+
 // TestLinks follows the links of all pages that lead to files of the project, and to headings of pages.
 func TestLinks(t *testing.T) {
 	followed := 0

@@ -15,10 +15,8 @@ import (
 
 // The published benchmarks are the source of all figures in the pages.
 const (
-	publishedPeers     = "../reports/published/bench-peers/bench.json"
-	publishedBenchmark = "../reports/published/bench-redis-7.0/bench.json"
-	publishedAtomic    = "../reports/published/bench-atomic/bench.json"
-	publishedZone      = "../reports/published/bench-zone/bench.json"
+	publishedPeers = "../reports/published/bench-peers/bench.json"
+	publishedZone  = "../reports/published/bench-zone/bench.json"
 )
 
 // speedBegins is the line before each table of the published benchmarks.
@@ -26,8 +24,7 @@ const speedBegins = "<!-- made from the published benchmark by go test ./docs -r
 
 // TestSpeed checks that the tables in README.md and speed.md match the published benchmarks.
 func TestSpeed(t *testing.T) {
-	peers, whole := published(t, publishedPeers), published(t, publishedBenchmark)
-	atomic := published(t, publishedAtomic)
+	peers := published(t, publishedPeers)
 	short := head("requests per second", "one at a time", "pipeline of 16", "pipeline of 100")
 	closed := head("", "pipeline", "fastest peer", "requests per second", "processor time per request", "p99")
 	open := head("", "requests per second", "p50", "p99", "processor time per request")
@@ -36,7 +33,11 @@ func TestSpeed(t *testing.T) {
 		for _, pipeline := range []int{1, 16, 100} {
 			s := seriesOf(t, peers, fmt.Sprintf("%s-p%d", strings.ToLower(operation), pipeline))
 			peer := fastestPeer(s)
-			cells = append(cells, fmt.Sprintf("%.1f times", ratioTo(s, peer, duet.Throughput).Ratio))
+			cell := fmt.Sprintf("%.1f times", ratioTo(s, peer, duet.Throughput).Ratio)
+			if strings.HasSuffix(interval(s, peer, duet.Throughput), "†") {
+				cell += " (inconclusive)"
+			}
+			cells = append(cells, cell)
 			closed += row(operation, fmt.Sprint(pipeline), peer, interval(s, peer, duet.Throughput),
 				interval(s, peer, duet.CPU), interval(s, peer, duet.P99))
 		}
@@ -47,8 +48,7 @@ func TestSpeed(t *testing.T) {
 			interval(s, base, duet.P99), interval(s, base, duet.CPU))
 	}
 	goldenParts(t, "../README.md", speedBegins, short)
-	goldenParts(t, "speed.md", speedBegins, closed, open, serversTable(peers), runTable(peers), figuresTable(t, whole),
-		runTable(whole), runTable(atomic), serversTable(atomic))
+	goldenParts(t, "speed.md", speedBegins, closed, open, serversTable(peers), runTable(peers))
 }
 
 // TestSpeedOfRecovery checks the table of speed.md about the loss of a zone.
@@ -112,41 +112,6 @@ func serversTable(r *result.Result) string {
 			cells = append(cells, cell)
 		}
 		table += row(cells...)
-	}
-	return table
-}
-
-// shownFigures lists the figures in speed.md, in order.
-var shownFigures = []string{"footprint/key", "footprint/connection", "migration/reshard", "migration/migrate",
-	"queries/slots-500-cpu", "queries/nodes-500-cpu", "queries/shards-500-cpu", "slot-lookup/key-16",
-	"slot-lookup/tagged-64"}
-
-// figuresTable has the medians of the base and the reference, and their ratio unless it is inconclusive.
-func figuresTable(t *testing.T, r *result.Result) string {
-	t.Helper()
-	table := head("", "compared with", "reference", "ratio")
-	for _, id := range shownFigures {
-		at := slices.IndexFunc(r.Figures, func(f result.Figure) bool { return f.ID == id })
-		if at < 0 {
-			t.Fatalf("the published benchmark has no figure %s", id)
-		}
-		f := &r.Figures[at]
-		own := slices.IndexFunc(f.Parties, func(p result.Measured) bool { return p.Name == "reference" })
-		if own < 0 {
-			t.Fatalf("the published benchmark has no %s of the reference", id)
-		}
-		ratio := fmt.Sprintf("%.2f", f.Ratio(&f.Parties[own])) // for figures without an interval
-		for _, c := range f.Comparisons {
-			switch {
-			case c.Other != "reference":
-			case c.Verdict == stats.Inconclusive:
-				ratio = "inconclusive"
-			default:
-				ratio = fmt.Sprintf("%.2f [%.2f, %.2f]", c.Ratio, c.Low, c.High)
-			}
-		}
-		base := &f.Parties[0]
-		table += row(f.Title, f.Format(base.Median)+", "+base.Name, f.Format(f.Parties[own].Median), ratio)
 	}
 	return table
 }

@@ -29,5 +29,5 @@ func TestTablesOfAbilities(t *testing.T) {
 	for _, name := range catalogue.Abilities {
 		table += row(code(name), catalogue.AbilityMeaning(name))
 	}
-	goldenParts(t, "scenarios.md", tableBegins, table)
+	goldenParts(t, "generated/abilities.md", tableBegins, table)
 }

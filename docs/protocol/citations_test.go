@@ -45,6 +45,30 @@ func TestCitations(t *testing.T) {
 	}
 }
 
+// TestTheReferenceCitesItsRules: a reader gets from each requirement of the central chapters to its code.
+func TestTheReferenceCitesItsRules(t *testing.T) {
+	central := []string{"CLAIM", "EPOCH", "ELECT", "VOTE", "PING", "SUSPECT", "FAIL", "STATE", "JOIN", "FRAME",
+		"HANDOVER", "ASK", "MIGRATE", "REPLICA"}
+	cited := map[string]bool{}
+	var required []string
+	eachSource(t, func(path, text string) {
+		isChapter := strings.HasPrefix(path, "docs/protocol/") && filepath.Ext(path) == ".md"
+		for _, m := range citedID.FindAllStringSubmatch(text, -1) {
+			if isChapter && slices.Contains(central, m[1]) {
+				required = append(required, m[0])
+			} else if strings.HasPrefix(path, "reference/") && !strings.HasSuffix(path, "_test.go") {
+				cited[m[0]] = true
+			}
+		}
+	})
+	slices.Sort(required)
+	for _, id := range slices.Compact(required) {
+		if !cited[id] {
+			t.Errorf("no comment in the reference cites %s", id)
+		}
+	}
+}
+
 // eachSource visits the text files of the repository, except results. Paths are relative to its root.
 func eachSource(t *testing.T, visit func(path, text string)) {
 	t.Helper()
