@@ -33,6 +33,9 @@ type agreement struct {
 	send  func(consensus.Packet) error // returns an error at once if it cannot take the packet
 	calls chan func(now time.Time)
 
+	replayed  chan struct{} // closed when the journal on disk has been applied, or cannot be written
+	endReplay func()        // closes it once
+
 	until  atomic.Int64 // when this controller's right to act ends, in ns since start
 	leader atomic.Uint64
 	start  time.Time
@@ -51,6 +54,8 @@ func newAgreement(s *store.Store, config *Config, send func(consensus.Packet) er
 	}
 	a := &agreement{store: s, send: send, calls: make(chan func(time.Time)), start: time.Now(),
 		waiting: map[uint64]chan consensus.Result{}, changed: make(chan struct{})}
+	a.replayed = make(chan struct{})
+	a.endReplay = sync.OnceFunc(func() { close(a.replayed) })
 	a.machine, err = consensus.New(consensus.Config{
 		ID: id, Founders: founders, Peers: config.Peers, Storage: s, Keep: keepEntries,
 		Seed: rand.Uint64(), Now: a.start,
@@ -62,11 +67,13 @@ func newAgreement(s *store.Store, config *Config, send func(consensus.Packet) er
 
 // run is the event loop. It ends with the context, or when the journal cannot be read.
 func (a *agreement) run(ctx context.Context) error {
+	defer a.endReplay()
 	timer := time.NewTimer(0)
 	for call := func(time.Time) {}; ; {
 		if err := a.turn(ctx, call); err != nil {
 			return err
 		}
+		a.endReplay()
 		timer.Reset(time.Until(a.machine.Deadline()))
 		select {
 		case <-ctx.Done():
@@ -126,6 +133,7 @@ func (a *agreement) write(ctx context.Context, ready raft.Ready) bool {
 		if err == nil {
 			return true
 		}
+		a.endReplay() // so that /readyz can tell the reason
 		a.until.Store(0)
 	}
 	return false

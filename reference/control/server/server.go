@@ -121,6 +121,7 @@ func Run(ctx context.Context, config Config, ready func(address string)) error {
 			failed <- err
 		}
 	})
+	<-c.agreement.replayed // until then, the API would deny that earlier operations exist
 	for i, service := range []struct {
 		at      net.Listener
 		handler http.Handler
