@@ -199,7 +199,7 @@ func TestInvalidCommandLines(t *testing.T) {
 	}{
 		{"node --prot 7000", usage, `did you mean "port"?`},
 		{"node --port 99999", usage, "between 0 and 65535"},
-		{"node --defect nonsense", usage, "vote-twice-in-epoch"},
+		{"node --defect vote-twice", usage, "vote-twice-in-epoch"},
 		{"node absent.conf", usage, "absent.conf"},
 		{"node --port " + free + " --cluster-enabled yes --dir " + damaged, broke, "this is no nodes.conf"},
 		{"node --port " + free + " --cluster-enabled yes --dir " + filepath.Join(damaged, "absent"), broke, "absent"},
