@@ -3,7 +3,7 @@ package docs_test
 import (
 	"fmt"
 	"os"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -25,6 +25,30 @@ func TestMatrixOfClients(t *testing.T) {
 	}
 	intro, _, _ := strings.Cut(read(t, dir+"README.md"), marker)
 	golden(t, dir+"README.md", intro+marker+failuresOf(run)+policiesOf(run))
+	expectSentences(t, intro, run)
+}
+
+func isRed(v reports.Verdict) bool { return v != reports.Pass && v != reports.Unsupported }
+
+// sentenceRow is a row that says what the application sees: columns, scenarios, and the sentence.
+var sentenceRow = regexp.MustCompile("(?m)^\\| ([^|]+) \\| (`[^|]+`) \\| [^|]+\\. \\|$")
+
+// expectSentences expects a sentence for each red cell, and none for another.
+func expectSentences(t *testing.T, page string, run *reports.Report) {
+	explained := map[string]bool{}
+	for _, row := range sentenceRow.FindAllStringSubmatch(page, -1) {
+		for column := range strings.SplitSeq(row[1], ", ") {
+			for id := range strings.SplitSeq(row[2], ", ") {
+				explained["library/"+strings.Trim(id, "`")+" on "+column] = true
+			}
+		}
+	}
+	for _, x := range run.Results {
+		cell := x.Case + " on " + x.Target
+		if isRed(x.Verdict) != explained[cell] {
+			t.Errorf("%s is %s, and has a sentence: %t", cell, x.Verdict.Word(), explained[cell])
+		}
+	}
 }
 
 func tableRow(first string, cells []string) string {
@@ -40,21 +64,24 @@ func tableHead(first string, columns []reports.Target) string {
 }
 
 func failuresOf(run *reports.Report) string {
-	page := "\n## Failures\n\nOnly scenarios that a library fails are listed. `·` means that its driver lacks an ability.\n\n"
+	page := "\n## Failures\n\n" +
+		"Only scenarios that a library fails are listed. `·` means that its driver lacks an ability,\n" +
+		"and *flaky* that it has passed in one of the runs.\n\n"
 	page += tableHead("scenario", run.Targets)
 	marks := map[reports.Verdict]string{reports.Pass: "ok", reports.Fail: "**fail**", reports.Unsupported: "·"}
 	grid := run.Grid()
 	for _, c := range run.Cases {
 		var cells []string
+		hasRed := false
 		for _, column := range run.Targets {
 			x, _ := grid.Of(c.ID, column.Name)
 			mark, has := marks[x.Verdict]
 			if !has {
 				mark = x.Verdict.Word()
 			}
-			cells = append(cells, mark)
+			cells, hasRed = append(cells, mark), hasRed || isRed(x.Verdict)
 		}
-		if slices.Contains(cells, marks[reports.Fail]) {
+		if hasRed {
 			page += tableRow(fmt.Sprintf("`%s` %s", strings.TrimPrefix(c.ID, "library/"), c.Title), cells)
 		}
 	}
