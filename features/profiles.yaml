@@ -592,6 +592,10 @@
       because: Redis carries out one atomic migration at a time
       source: https://github.com/redis/redis/pull/14414
       otherwise: true
+    - ids: [atomic/refused/4]
+      absent: true
+      because: Redis has no CLUSTER MIGRATESLOTS, and its own request cannot name several targets
+      source: https://github.com/redis/redis/pull/14414
     - *unvoted
     - *reelected
     - *untold
