@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"strings"
@@ -150,6 +151,9 @@ func (n *nodes) exchange(addr string, requests ...[]string) (replies []wire.Valu
 	}
 	for _, request := range requests {
 		err = errors.Join(err, conn.Send(request...))
+	}
+	if n.defect == sharesConnections { // threads that kept their order would each get the right reply
+		time.Sleep(rand.N(retryPause / 10))
 	}
 	for len(replies) < len(requests) && err == nil {
 		var reply wire.Value
