@@ -22,6 +22,7 @@ type lane struct {
 	slots    topology.Slots // still owned by the source
 	claimed  topology.Slots // given to the target, but not yet known to all
 	open     topology.Slots // those of both that were open when the lane began
+	taken    topology.Slots // those that the target has claimed since
 	keys     map[int]int64  // of each slot, when the lane began
 	byKey    bool           // an atomic migration has failed
 

@@ -71,6 +71,7 @@ func (w *worker) runLanes(lanes []*lane) error {
 	}
 	for _, lane := range lanes {
 		w.byKey[lane.to.ID] = w.byKey[lane.to.ID] || lane.byKey
+		w.taken = w.taken.Or(lane.taken)
 	}
 	return errors.Join(failures...)
 }
@@ -104,6 +105,9 @@ func (w *worker) lanes(seen *topology.Cluster) (lanes []*lane, settled []journal
 			return nil, nil, fmt.Errorf("the shard of %s has no primary that answers", seen.Name(move.To))
 		}
 		if err := known(seen, target, primaries); err != nil && !move.Slots.Without(w.op.Done).Empty() {
+			return nil, nil, err
+		}
+		if err := w.noteLateClaims(move, target); err != nil {
 			return nil, nil, err
 		}
 		var arrived topology.Slots

@@ -114,9 +114,14 @@ func (w *worker) handOver(l *lane, slots topology.Slots) error {
 			return err
 		}
 	}
-	if err := w.claim(l, slots, w.now.Add(freshFor)); err != nil {
+	unclaimed := slots
+	if yieldsToLateClaims(l.to) { // a second claim would hide that it has lost them meanwhile
+		unclaimed = slots.Without(l.to.Slots)
+	}
+	if err := w.claim(l, unclaimed, w.now.Add(freshFor)); err != nil {
 		return err
 	}
+	l.taken = l.taken.Or(slots)
 	return w.tellOwner(l.from, slots, l.to)
 }
 
@@ -193,6 +198,9 @@ func (w *worker) claim(l *lane, slots topology.Slots, before time.Time) error {
 // tellOwner tells a primary the owner of slots. If it has become a replica, as a primary does that lost its last slot,
 // it learns the owner from its new primary.
 func (w *worker) tellOwner(node *topology.Member, slots topology.Slots, owner *topology.Member) error {
+	if err := w.awaitClaim(node, slots, owner); err != nil {
+		return err
+	}
 	err := w.setSlots(node, slots, "NODE", owner.ID)
 	if refused := (*refusal)(nil); errors.As(err, &refused) &&
 		containsAny(refused.reply, "only with masters", "only with primaries") {

@@ -95,6 +95,8 @@ type worker struct {
 	trusting bool
 	// byKey has the targets to which an atomic migration has failed.
 	byKey map[string]bool
+	// taken has the slots that their targets have claimed, which the journal may not know yet.
+	taken topology.Slots
 	// fullSyncs has for each replica that was waited for how many its primary had begun at first.
 	fullSyncs map[string]int64
 	// roundTrip is how long a node takes for a command that gives it little to do.
