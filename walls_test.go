@@ -149,7 +149,7 @@ func isPure(path string) bool {
 		return true
 	}
 	shell := []string{"reference/server", "reference/cli", "reference/cmd", "reference/ports", "reference/oracle",
-		controlPlane + "/server", controlPlane + "/store"}
+		"reference/internal/enginetest", controlPlane + "/server", controlPlane + "/store"}
 	return within(path, "reference/") && path != controlPlane &&
 		!slices.ContainsFunc(shell, func(folder string) bool { return within(path, folder) })
 }

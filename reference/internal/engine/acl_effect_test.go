@@ -4,13 +4,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 )
 
 // TestACLRulesOfRedis: ACL GETUSER shows the same rules for commands as redis-server. In Redis 7.0 their order is
 // random.
 func TestACLRulesOfRedis(t *testing.T) {
-	o := startOracle(t)
-	conn := connect(t, o)
+	o := redistest.Start(t)
+	conn := redistest.Connect(t, o)
 	b := newBench(t, testSetup{like: o, options: map[string]string{"compatibility": "redis-7.0"}})
 	s := b.client()
 	for _, rules := range []string{
@@ -19,10 +21,10 @@ func TestACLRulesOfRedis(t *testing.T) {
 		"+@all -@write -@admin", "+@string +@hash -hdel", "+@connection -auth", "+@pubsub +get +set",
 	} {
 		request := append([]string{"ACL", "SETUSER", "u", "reset"}, strings.Fields(rules)...)
-		if got, want := b.do(s, request...), string(conn.do(request...)); got != want {
+		if got, want := b.do(s, request...), string(conn.Do(request...)); got != want {
 			t.Errorf("%s: %q, redis-server %q", rules, got, want)
 		}
-		got, want := b.do(s, "ACL", "GETUSER", "u"), string(conn.do("ACL", "GETUSER", "u"))
+		got, want := b.do(s, "ACL", "GETUSER", "u"), string(conn.Do("ACL", "GETUSER", "u"))
 		if !slices.Equal(sortedWords(got), sortedWords(want)) {
 			t.Errorf("%s:\n here         %q\n redis-server %q", rules, got, want)
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/replication"
 )
@@ -103,15 +104,15 @@ func TestMigratingKeysAreNotServed(t *testing.T) {
 // TestServedWaitsInTheStream: each served client adds a separate command to the stream, after the one that unblocked
 // it.
 func TestServedWaitsInTheStream(t *testing.T) {
-	o := startOracle(t)
+	o := redistest.Start(t)
 	b := newBench(t, testSetup{like: o, options: map[string]string{"compatibility": "redis-7.0"}})
-	theirs := &streamReader{conn: connect(t, o)}
+	theirs := &streamReader{conn: redistest.Connect(t, o)}
 	theirs.follow(t)
 	b.Source.Open(replication.NewID(b.Rand))
 	ours := b.client()
 	ours.Replica = &ReplicaLink{Online: true}
 	b.Follow(ours, true)
-	client, conn := b.client(), connect(t, o)
+	client, conn := b.client(), redistest.Connect(t, o)
 	for _, wait := range []string{
 		"BLPOP {t}l 0", "BRPOP {t}none {t}l 0", "BLMPOP 0 1 {t}l RIGHT COUNT 2", "BLMOVE {t}l {t}m LEFT RIGHT 0",
 		"BRPOPLPUSH {t}l {t}m 0",
@@ -122,28 +123,28 @@ func TestServedWaitsInTheStream(t *testing.T) {
 		for _, request := range []string{"XGROUP CREATE {t}x g $ MKSTREAM", "XGROUP CREATECONSUMER {t}x g d",
 			"SET marker set"} {
 			b.do(client, strings.Fields(request)...)
-			conn.do(strings.Fields(request)...)
+			conn.Do(strings.Fields(request)...)
 		}
 		theirs.untilMarker(t)
 		ours.Reply.Buf = nil
-		waiter, waiterConn := b.client(), connect(t, o)
+		waiter, waiterConn := b.client(), redistest.Connect(t, o)
 		b.execute(waiter, strings.Fields(wait)...)
-		waiterConn.send(strings.Fields(wait)...)
-		for !bytes.Contains(conn.do("INFO", "clients"), []byte("blocked_clients:1")) {
+		waiterConn.Send(strings.Fields(wait)...)
+		for !bytes.Contains(conn.Do("INFO", "clients"), []byte("blocked_clients:1")) {
 			time.Sleep(time.Millisecond)
 		}
 		for _, request := range []string{"MULTI", "RPUSH {t}l 1 2 3", "ZADD {t}z 1 a 2 b", "XADD {t}x 1-1 f v", "EXEC",
 			"SET marker set"} {
 			b.do(client, strings.Fields(request)...)
-			conn.do(strings.Fields(request)...)
+			conn.Do(strings.Fields(request)...)
 		}
 		want, got := theirs.untilMarker(t), string(ours.Reply.Buf)
 		ours.Reply.Buf = nil
-		if !sameStream(releaseOfServer(o), wait, got, want) {
+		if !sameStream(redistest.Release(o), wait, got, want) {
 			t.Errorf("%s\n here  %q\n redis %q", wait, got, want)
 		}
 		b.do(client, "DEL", "{t}l", "{t}z", "{t}x")
-		conn.do("DEL", "{t}l", "{t}z", "{t}x")
+		conn.Do("DEL", "{t}l", "{t}z", "{t}x")
 	}
 }
 

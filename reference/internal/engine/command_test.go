@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 )
 
@@ -24,15 +25,15 @@ var since72 = map[string]bool{
 // TestTableAgreesWithRedis compares the reply to COMMAND with that of redis-server: name, arity, flags, key positions,
 // categories, tips and key specifications without their notes.
 func TestTableAgreesWithRedis(t *testing.T) {
-	o := startOracle(t)
-	theirs := describedCommands(parseReply(t, connect(t, o).do("COMMAND")))
+	o := redistest.Start(t)
+	theirs := describedCommands(parseReply(t, redistest.Connect(t, o).Do("COMMAND")))
 	b := newBench(t, testSetup{like: o})
 	ours := describedCommands(parseReply(t, []byte(b.do(b.client(), "COMMAND"))))
 	all := newBench(t, testSetup{})
 	if rows := len(describedCommands(parseReply(t, []byte(all.do(all.client(), "COMMAND"))))); rows != table.rows {
 		t.Errorf("COMMAND tells %d rows, the table has %d", rows, table.rows)
 	}
-	emulates := releaseOfServer(o).Has(release.Redis72)
+	emulates := redistest.Release(o).Has(release.Redis72)
 	for _, name := range slices.Sorted(maps.Keys(ours)) {
 		switch {
 		case !emulates && (since72[name] || isNewer(name)):
@@ -62,8 +63,8 @@ func TestCommandSameInBothProtocols(t *testing.T) {
 
 // TestHelpAgreesWithRedis compares the arguments in HELP. The descriptions are our own.
 func TestHelpAgreesWithRedis(t *testing.T) {
-	o := startOracle(t)
-	conn := connect(t, o)
+	o := redistest.Start(t)
+	conn := redistest.Connect(t, o)
 	b := newBench(t, testSetup{like: o})
 	for container, own := range map[string][]string{
 		"CLUSTER": {"CANCELSLOTMIGRATIONS", "GETSLOTMIGRATIONS",
@@ -74,7 +75,7 @@ func TestHelpAgreesWithRedis(t *testing.T) {
 			"SLOT-STATS (SLOTSRANGE <start slot> <end slot>|ORDERBY <metric> [LIMIT <limit>] [ASC|DESC])"},
 		"PUBSUB": nil, "OBJECT": nil,
 	} {
-		theirs := parseReply(t, conn.do(container, "HELP")).([]any)
+		theirs := parseReply(t, conn.Do(container, "HELP")).([]any)
 		ours := parseReply(t, []byte(b.do(b.client(), container, "HELP"))).([]any)
 		for _, line := range ours {
 			text := line.(string)
@@ -159,4 +160,10 @@ func parseValue(r *bufio.Reader) (any, error) {
 		}
 	}
 	return list, nil
+}
+
+// isNewer reports whether a command is newer than Redis 7.2.
+func isNewer(name string) bool {
+	cmd := table.byName[name]
+	return cmd != nil && (strings.HasPrefix(cmd.Since, "7.4") || cmd.Since >= "8")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
@@ -20,21 +21,6 @@ func newStandaloneLike(t testing.TB, redis *oracle.Server) *bench {
 	return b
 }
 
-// TestDatabases compares commands about databases with redis-server, like TestSameRepliesAsRedis.
-func TestDatabases(t *testing.T) {
-	t.Parallel()
-	text, err := os.ReadFile("testdata/standalone/databases.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	o := oracle.Start(t, "--enable-debug-command", "yes")
-	for _, proto := range []int{2, 3} {
-		d := &diffTest{t: t, oracle: o, proto: proto, name: "databases.txt", clients: map[string]*diffClient{},
-			bench: newStandaloneLike(t, o)}
-		d.run(string(text))
-	}
-}
-
 // TestRandomDatabases sends random requests for several databases to an Engine and redis-server, and compares the
 // replies and finally all data.
 func TestRandomDatabases(t *testing.T) {
@@ -43,9 +29,9 @@ func TestRandomDatabases(t *testing.T) {
 	redis := oracle.Start(t, "--enable-debug-command", "yes")
 	b := newStandaloneLike(t, redis)
 	r := rand.New(rand.NewPCG(uint64(os.Getpid()), 1))
-	ours, theirs := make([]*Session, clients), make([]*rawConn, clients)
+	ours, theirs := make([]*Session, clients), make([]*redistest.Conn, clients)
 	for i := range ours {
-		ours[i], theirs[i] = b.client(), connect(t, redis)
+		ours[i], theirs[i] = b.client(), redistest.Connect(t, redis)
 	}
 	templates := strings.Split("SELECT D|SELECT D|SET K V|GET K|DEL K|APPEND K V|RPUSH L V|LPOP L|LRANGE L 0 -1|"+
 		"MOVE K D|MOVE L D|COPY K K DB D|COPY L L DB D REPLACE|SWAPDB D D|DBSIZE|KEYS K|EXISTS K L|WATCH K|UNWATCH|"+
@@ -70,12 +56,12 @@ func TestRandomDatabases(t *testing.T) {
 		client := r.IntN(clients)
 		history = append(history, fmt.Sprintf("%d> %s", client, strings.Join(args, " ")))
 		b.Now = wallClock()
-		want := theirs[client].do(args...)
+		want := theirs[client].Do(args...)
 		if got := b.do(ours[client], args...); got != string(want) {
 			t.Fatalf("%s\n here  %q\n redis %q", strings.Join(history[max(len(history)-40, 0):], "\n"), got, want)
 		}
 	}
-	if got, want := b.do(b.client(), "DEBUG", "DIGEST"), connect(t, redis).do("DEBUG", "DIGEST"); got != string(want) {
+	if got, want := b.do(b.client(), "DEBUG", "DIGEST"), redistest.Connect(t, redis).Do("DEBUG", "DIGEST"); got != string(want) {
 		t.Errorf("the data differ: %s here, %s", got, want)
 	}
 	if keyspace := redis.Must("INFO keyspace"); !strings.Contains(keyspace, "db") {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 )
 
 // TestReload: DEBUG RELOAD keeps what an RDB file contains, and replies when the file is on disk.
@@ -80,11 +82,11 @@ func TestDebugProtocol(t *testing.T) {
 // TestDebugObject compares the reply with redis-server's, except for the address and the serialized length, which is
 // that of our DUMP without type, version and checksum.
 func TestDebugObject(t *testing.T) {
-	o := startOracle(t)
+	o := redistest.Start(t)
 	b := newBench(t, testSetup{like: o,
 		options: map[string]string{"enable-debug-command": "yes", "rdbcompression": "no"}})
-	s, theirs := b.client(), connect(t, o)
-	theirs.do("FLUSHALL")
+	s, theirs := b.client(), redistest.Connect(t, o)
+	theirs.Do("FLUSHALL")
 	length := regexp.MustCompile(`serializedlength:\d+`)
 	// address, times, and details of quicklists
 	different := regexp.MustCompile(`0x\S+|lru(_seconds_idle)?:\d+| ql_.*\d`)
@@ -95,12 +97,12 @@ func TestDebugObject(t *testing.T) {
 		args := strings.Fields(request)
 		b.do(s, "DEL", "k")
 		b.do(s, args...)
-		theirs.do("DEL", "k")
-		theirs.do(args...)
+		theirs.Do("DEL", "k")
+		theirs.Do(args...)
 		dump := b.do(s, "DUMP", "k")
 		bytes, _ := strconv.Atoi(dump[1:strings.Index(dump, "\r\n")])
 		plain := func(reply string) string { return different.ReplaceAllString(reply, "") }
-		want := length.ReplaceAllString(string(theirs.do("DEBUG", "OBJECT", "k")),
+		want := length.ReplaceAllString(string(theirs.Do("DEBUG", "OBJECT", "k")),
 			"serializedlength:"+strconv.Itoa(bytes-11))
 		if got := b.do(s, "DEBUG", "OBJECT", "k"); plain(got) != plain(want) {
 			t.Errorf("%s gives %q, redis-server %q", request, got, want)

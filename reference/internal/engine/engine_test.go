@@ -11,6 +11,7 @@ import (
 	"github.com/clusterspec/clusterspec/reference/cluster"
 	"github.com/clusterspec/clusterspec/reference/config"
 	"github.com/clusterspec/clusterspec/reference/defect"
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/keyspace"
 	"github.com/clusterspec/clusterspec/reference/migration"
 	"github.com/clusterspec/clusterspec/reference/nodesconf"
@@ -95,7 +96,7 @@ func newBench(t testing.TB, setup testSetup) *bench {
 		}
 	}
 	if setup.like != nil {
-		if value := releaseOfServer(setup.like).Compatibility(); value != "default" {
+		if value := redistest.Release(setup.like).Compatibility(); value != "default" {
 			if err := options.SetAtStart("compatibility", value); err != nil {
 				t.Fatal(err)
 			}
@@ -176,7 +177,7 @@ func words(args ...string) [][]byte {
 
 // takeValue removes and returns the first reply or message for a session, or nil.
 func takeValue(s *Session) []byte {
-	v, err := readValue(bufio.NewReader(bytes.NewReader(s.Reply.Buf)), nil)
+	v, err := redistest.ReadValue(bufio.NewReader(bytes.NewReader(s.Reply.Buf)), nil)
 	if err != nil {
 		return nil
 	}

@@ -1,8 +1,8 @@
 package engine
 
 import (
-	"io/fs"
 	"os"
+	"path/filepath"
 	runtimedebug "runtime/debug"
 	"slices"
 	"strings"
@@ -29,19 +29,30 @@ func takesExtremes(cmd *Command) bool {
 // TestExtremeArguments replaces each argument of each request in testdata by each of the extremes. Nothing may panic,
 // and all replies must be valid RESP.
 func TestExtremeArguments(t *testing.T) {
-	testdata := os.DirFS("testdata")
-	files, _ := fs.Glob(testdata, "diff/*.txt")
-	recorded, _ := fs.Glob(testdata, "recorded/*/*.txt")
-	if len(files) == 0 || len(recorded) == 0 {
-		t.Fatal("there are no requests")
+	for file, text := range transcripts(t, "diff", "recorded/*") {
+		t.Run(file, func(t *testing.T) { tryExtremes(t, text) })
 	}
-	for _, file := range append(files, recorded...) {
-		text, err := fs.ReadFile(testdata, file)
-		if err != nil {
-			t.Fatal(err)
+}
+
+// transcripts returns the files with requests in these folders of testdata, here and in the data types.
+func transcripts(t testing.TB, folders ...string) map[string]string {
+	texts := map[string]string{}
+	for _, folder := range folders {
+		for _, in := range []string{".", "../datatype/*"} {
+			files, _ := filepath.Glob(filepath.Join(in, "testdata", folder, "*.txt"))
+			if len(files) == 0 {
+				t.Fatalf("there are no requests in %s/testdata/%s", in, folder)
+			}
+			for _, file := range files {
+				text, err := os.ReadFile(file)
+				if err != nil {
+					t.Fatal(err)
+				}
+				texts[file] = string(text)
+			}
 		}
-		t.Run(file, func(t *testing.T) { tryExtremes(t, string(text)) })
 	}
+	return texts
 }
 
 // tryExtremes tries the requests of a file on the keys that those before have made.

@@ -4,27 +4,22 @@ import (
 	"bufio"
 	"bytes"
 	"io"
-	"path"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/resp"
 	"github.com/clusterspec/clusterspec/reference/sim"
 )
 
 // FuzzExecute sends arbitrary requests. Nothing may panic, and all replies must be valid RESP.
 func FuzzExecute(f *testing.F) {
-	files, err := scripts.ReadDir("testdata/diff")
-	if err != nil {
-		f.Fatal(err)
-	}
-	for _, file := range files {
-		text, err := scripts.ReadFile(path.Join("testdata/diff", file.Name()))
-		if err != nil {
-			f.Fatal(err)
-		}
-		f.Add(string(text), false)
-		f.Add(string(text), true)
+	texts := transcripts(f, "diff")
+	for _, file := range slices.Sorted(maps.Keys(texts)) {
+		f.Add(texts[file], false)
+		f.Add(texts[file], true)
 	}
 	f.Fuzz(func(t *testing.T, text string, resp3 bool) {
 		executeAll(t, newBench(t,
@@ -87,7 +82,7 @@ func wellFormed(b []byte) error {
 		if _, err := r.Peek(1); err == io.EOF {
 			return nil
 		}
-		if _, err := readValue(r, nil); err != nil {
+		if _, err := redistest.ReadValue(r, nil); err != nil {
 			return err
 		}
 	}

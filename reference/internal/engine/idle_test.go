@@ -5,19 +5,21 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 )
 
 // TestIdletime compares which commands update the access time of a key. The tolerance is a second.
 func TestIdletime(t *testing.T) {
-	o := startOracle(t)
-	b, theirs := newBench(t, testSetup{like: o}), connect(t, o)
-	theirs.do("FLUSHALL")
+	o := redistest.Start(t)
+	b, theirs := newBench(t, testSetup{like: o}), redistest.Connect(t, o)
+	theirs.Do("FLUSHALL")
 	s := b.client()
 	both := func(request string) (ours, redis string) {
 		b.Now = wallClock()
 		b.BeginWork()
 		args := strings.Fields(request)
-		return b.do(s, args...), string(theirs.do(args...))
+		return b.do(s, args...), string(theirs.Do(args...))
 	}
 	uses := []string{
 		"GET", "STRLEN", "TOUCH", "DUMP", "APPEND # x", "EXPIRE # 100", "PERSIST", "SETNX # v", "TYPE", "TTL", "PTTL",

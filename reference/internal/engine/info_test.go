@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/replication"
 )
 
@@ -29,9 +30,9 @@ func TestInfoNamesAreRedis(t *testing.T) {
 	b.Process = Process{ID: 1, RunID: "x", OS: "y", ArchBits: 64, Executable: "z", ConfigFile: "c", Version: "v"}
 	b.put("k", "v", 0)
 	ours := infoFields(t, []byte(b.do(b.client(), "INFO")))
-	conn := connect(t, startOracle(t))
-	conn.do("SET", "k", "v")
-	theirs := infoFields(t, conn.do("INFO"))
+	conn := redistest.Connect(t, redistest.Start(t))
+	conn.Do("SET", "k", "v")
+	theirs := infoFields(t, conn.Do("INFO"))
 	for name := range ours {
 		if _, known := theirs[name]; !known && !slices.Contains([]string{
 			// fields since 7.2
@@ -104,9 +105,9 @@ func TestBacklogCountsForReplicas(t *testing.T) {
 
 // TestCountersAgreeWithRedis compares the counters in INFO after the same requests.
 func TestCountersAgreeWithRedis(t *testing.T) {
-	o := startOracle(t)
+	o := redistest.Start(t)
 	b := newBench(t, testSetup{like: o, options: map[string]string{"enable-debug-command": "yes"}})
-	s, conn := b.client(), connect(t, o)
+	s, conn := b.client(), redistest.Connect(t, o)
 	for _, request := range []string{
 		"CONFIG RESETSTAT", "SET k v", "GET k", "GET nosuch", "GET", "NOSUCH", "INCR k", "MGET a b", "CLUSTER NOSUCH",
 		"CLUSTER ADDSLOTS x",
@@ -116,12 +117,12 @@ func TestCountersAgreeWithRedis(t *testing.T) {
 		"PING a b", "PFADD h a b", "PFADD h a c", "XADD x 1-1 f v", "XREAD STREAMS x nosuch 0 0",
 	} {
 		b.do(s, strings.Fields(request)...)
-		conn.do(strings.Fields(request)...)
+		conn.Do(strings.Fields(request)...)
 	}
 	usec := regexp.MustCompile(`,usec=[0-9]+,usec_per_call=[0-9.]+`)
 	for _, section := range []string{"commandstats", "errorstats"} {
 		ours := infoFields(t, []byte(b.do(s, "INFO", section)))
-		theirs := infoFields(t, conn.do("INFO", section))
+		theirs := infoFields(t, conn.Do("INFO", section))
 		for name, value := range theirs {
 			theirs[name] = usec.ReplaceAllString(value, "")
 		}
@@ -130,7 +131,7 @@ func TestCountersAgreeWithRedis(t *testing.T) {
 		}
 	}
 	ours := infoFields(t, []byte(b.do(s, "INFO", "stats", "persistence")))
-	theirs := infoFields(t, conn.do("INFO", "stats", "persistence"))
+	theirs := infoFields(t, conn.Do("INFO", "stats", "persistence"))
 	for _, name := range []string{"total_commands_processed", "keyspace_hits", "keyspace_misses", "total_error_replies",
 		"expired_keys", "rdb_changes_since_last_save"} {
 		if ours[name] != theirs[name] {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )
 
@@ -11,7 +12,7 @@ import (
 // emulates a release with such patterns replies the same for keys in one slot.
 func TestSortByAndGet(t *testing.T) {
 	o := oracle.Start(t)
-	conn := connect(t, o)
+	conn := redistest.Connect(t, o)
 	alone := newBench(t, testSetup{like: o})
 	alone.Cluster = nil
 	inSlot := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-8.8"}})
@@ -46,7 +47,7 @@ SORT_RO {s}list BY {s}w_* GET {s}v_*
 SORT {s}list BY {s}h_*-> GET {s}h_*->
 SORT {s}list GET
 SORT {s}none BY {s}w_* GET #`, "\n") {
-		want := string(conn.do(strings.Fields(request)...))
+		want := string(conn.Do(strings.Fields(request)...))
 		for name, do := range clients {
 			if got := do(strings.Fields(request)...); got != want {
 				t.Errorf("%s: %s\n here  %q\n redis %q", name, request, got, want)

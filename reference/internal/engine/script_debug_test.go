@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 )
 
 const debugged = `local a = 5
@@ -25,7 +27,7 @@ return {a, 'b'}`
 
 // TestDebuggerIsThatOfRedis debugs scripts here and on redis-server, with the same answers.
 func TestDebuggerIsThatOfRedis(t *testing.T) {
-	redis := startOracle(t)
+	redis := redistest.Start(t)
 	b := newBench(t, testSetup{like: redis, options: map[string]string{"compatibility": "redis-7.0"}})
 	for _, session := range []struct{ script, commands string }{
 		{debugged, `s|s|p|p t|s|s|s|p m|p a|p x|w|t|s|b 12|b 99|c|c|l|l 3 1|r get k|e return 1+1|e a|m|m 5|m 0|b|b 14|c|b -14|` +
@@ -34,7 +36,7 @@ func TestDebuggerIsThatOfRedis(t *testing.T) {
 		{"return redis.call('get', KEYS[1])", "s"},
 		{"error('boom')", "p|c"},
 	} {
-		conn := connect(t, redis)
+		conn := redistest.Connect(t, redis)
 		s := b.client()
 		for _, request := range append([]string{"SCRIPT|DEBUG|SYNC", "EVAL|" + session.script + "|1|k"},
 			strings.Split(strings.ReplaceAll(session.commands, "|", "\n"), "\n")...) {
@@ -42,9 +44,9 @@ func TestDebuggerIsThatOfRedis(t *testing.T) {
 			if !strings.Contains(request, "|") {
 				words = strings.Fields(request)
 			}
-			got, want := b.do(s, words...), string(conn.do(words...))
+			got, want := b.do(s, words...), string(conn.Do(words...))
 			if strings.Contains(want, "<endsession>") { // the result follows
-				want += string(conn.read())
+				want += string(conn.Receive())
 			}
 			if got != want {
 				t.Errorf("%s:\n here         %q\n redis-server %q", request, got, want)

@@ -5,18 +5,19 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 )
 
 // TestSyntax compares the arguments in COMMAND DOCS with those of redis-server. They are those of Redis 7.0, also if
 // another release is emulated. Later ones have renamed and added much, so there groups and tokens are compared.
 func TestSyntax(t *testing.T) {
-	o := startOracle(t)
-	theirs := documentation(parseReply(t, connect(t, o).do("COMMAND", "DOCS")))
+	o := redistest.Start(t)
+	theirs := documentation(parseReply(t, redistest.Connect(t, o).Do("COMMAND", "DOCS")))
 	b := newBench(t, testSetup{like: o})
 	ours := documentation(parseReply(t, []byte(b.do(b.client(), "COMMAND", "DOCS"))))
 	fields := []string{"arguments", "doc_flags", "deprecated_since", "since", "group"}
-	renamed := releaseOfServer(o).Has(release.Redis72)
+	renamed := redistest.Release(o).Has(release.Redis72)
 	if renamed {
 		fields = []string{"group"}
 	}

@@ -1,10 +1,12 @@
-package engine
+// Package redistest talks to redis-server for tests that compare replies byte by byte.
+package redistest
 
 import (
 	"bufio"
 	"bytes"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,9 +17,9 @@ import (
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
-// startOracle starts redis-server in cluster mode with all slots, as the reference for these tests. Its cluster takes
+// Start starts redis-server in cluster mode with all slots, as the reference for these tests. Its cluster takes
 // two seconds to be up, so the tests run in parallel.
-func startOracle(t *testing.T) *oracle.Server {
+func Start(t *testing.T) *oracle.Server {
 	t.Helper()
 	t.Parallel()
 	redis := oracle.Start(t, "--cluster-enabled", "yes", "--enable-debug-command", "yes")
@@ -28,55 +30,57 @@ func startOracle(t *testing.T) *oracle.Server {
 	return redis
 }
 
-func releaseOfServer(redis *oracle.Server) release.Server {
+// Release returns the release of a server.
+func Release(redis *oracle.Server) release.Server {
 	return release.OfInfo(redis.Must("INFO server"))
 }
 
-// rawConn is a client that returns the bytes of replies.
-type rawConn struct {
-	t    *testing.T
-	conn net.Conn
-	r    *bufio.Reader
+// Conn is a client that returns the bytes of replies.
+type Conn struct {
+	t *testing.T
+	net.Conn
+	Reader *bufio.Reader
 }
 
-func connect(t *testing.T, redis *oracle.Server) *rawConn {
+// Connect opens a connection for the rest of a test.
+func Connect(t *testing.T, redis *oracle.Server) *Conn {
 	t.Helper()
 	conn := redis.Dial()
 	t.Cleanup(func() { conn.Close() }) // at the end of the subtest, before the server stops
-	return &rawConn{t, conn, bufio.NewReaderSize(conn, 1<<20)}
+	return &Conn{t, conn, bufio.NewReaderSize(conn, 1<<20)}
 }
 
-// send sends a request and reads no reply.
-func (c *rawConn) send(args ...string) {
+// Send sends a request and reads no reply.
+func (c *Conn) Send(args ...string) {
 	c.t.Helper()
-	if _, err := c.conn.Write(resp.AppendCommandStrings(nil, args...)); err != nil {
+	if _, err := c.Conn.Write(resp.AppendCommandStrings(nil, args...)); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
-// do sends a request and reads one reply.
-func (c *rawConn) do(args ...string) []byte {
+// Do sends a request and reads one reply.
+func (c *Conn) Do(args ...string) []byte {
 	c.t.Helper()
-	c.send(args...)
-	return c.read()
+	c.Send(args...)
+	return c.Receive()
 }
 
-// hangLimit ends the wait for a redis-server that does not answer. On a busy machine, one reply may take many seconds.
-const hangLimit = 5 * time.Minute
+// HangLimit ends the wait for a redis-server that does not answer. On a busy machine, one reply may take many seconds.
+const HangLimit = 5 * time.Minute
 
-// read reads a reply or push message.
-func (c *rawConn) read() []byte {
+// Receive reads a reply or push message.
+func (c *Conn) Receive() []byte {
 	c.t.Helper()
-	c.conn.SetReadDeadline(time.Now().Add(hangLimit))
-	b, err := readValue(c.r, nil)
+	c.Conn.SetReadDeadline(time.Now().Add(HangLimit))
+	b, err := ReadValue(c.Reader, nil)
 	if err != nil {
 		c.t.Fatalf("reading from redis-server: %v (after %q)", err, b)
 	}
 	return b
 }
 
-// readValue appends a RESP value to dst.
-func readValue(r *bufio.Reader, dst []byte) ([]byte, error) {
+// ReadValue appends a RESP value to dst.
+func ReadValue(r *bufio.Reader, dst []byte) ([]byte, error) {
 	line, err := r.ReadBytes('\n')
 	// Since Redis 7.2 errors of scripts can contain line feeds.
 	for err == nil && !bytes.HasSuffix(line, []byte("\r\n")) {
@@ -110,9 +114,16 @@ func readValue(r *bufio.Reader, dst []byte) ([]byte, error) {
 		n *= 2
 	}
 	for range n {
-		if dst, err = readValue(r, dst); err != nil {
+		if dst, err = ReadValue(r, dst); err != nil {
 			return dst, err
 		}
 	}
 	return dst, nil
+}
+
+// SortedLines sorts the elements of a reply.
+func SortedLines(reply []byte) []string {
+	lines := strings.Split(string(reply), "\r\n")
+	slices.Sort(lines)
+	return lines
 }

@@ -1,32 +1,31 @@
-package engine
+package datatype_test
 
 import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
-	"github.com/clusterspec/clusterspec/reference/internal/release"
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest"
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 )
 
 // TestRandomObjectsAsRedis sends random commands for lists, hashes, sets and sorted sets to an Engine and redis-server.
 // The values grow beyond the limits of compact encodings, and then shrink until they are deleted.
 func TestRandomObjectsAsRedis(t *testing.T) {
 	const requests, seed = 12000, 20261122
-	o := startOracle(t)
-	b := newBench(t, testSetup{like: o})
-	client, conn := b.client(), connect(t, o)
+	o := redistest.Start(t)
+	node := enginetest.Like(t, o)
+	client, conn := node.Client(), redistest.Connect(t, o)
 	r := rand.New(rand.NewPCG(seed, 1))
 	for n := range requests {
 		request := randomRequest(r, n)
-		ours, theirs := []byte(b.do(client, request...)), conn.do(request...)
+		ours, theirs := []byte(node.Do(client, request...)), conn.Do(request...)
 		if bytes.Equal(ours, theirs) {
 			continue
 		}
-		if fmt.Sprint(sortedLines(ours)) != fmt.Sprint(sortedLines(theirs)) || request[0][0] == 'Z' ||
+		if fmt.Sprint(redistest.SortedLines(ours)) != fmt.Sprint(redistest.SortedLines(theirs)) || request[0][0] == 'Z' ||
 			request[0][0] == 'L' {
 			t.Fatalf("seed %d, request %d: %q\n here  %.300q\n redis %.300q", seed, n, request, ours, theirs)
 		}
@@ -111,35 +110,4 @@ func randomRequest(r *rand.Rand, n int) []string {
 		return grow[r.IntN(len(grow))]
 	}
 	return shrink[r.IntN(len(shrink))]
-}
-
-// TestScoresReadAsByRedis compares how texts are parsed as scores.
-func TestScoresReadAsByRedis(t *testing.T) {
-	const texts, seed = 2000, 7
-	o := startOracle(t)
-	conn := connect(t, o)
-	b := newBench(t, testSetup{like: o})
-	client := b.client()
-	r := rand.New(rand.NewPCG(seed, 2))
-	pieces := []string{"0", "1", "9", "12", ".", "-", "+", "e", "E5", "e-3", "e400", "e-330", "x", "0x", "0X1", "p",
-		"p4", "P-2", "a", "f",
-		"inf", "INFINITY", "nan", " ", "_", "(", "00", "123456789012345678901234567890", "\x00", "\t"}
-	if server := releaseOfServer(o); server.Has(release.Redis80) && !server.Has(release.Redis88) {
-		// these releases use a library that refuses blanks, hexadecimal digits and underflow
-		pieces = slices.DeleteFunc(pieces, func(piece string) bool {
-			return strings.ContainsAny(piece, " \txX") || strings.HasPrefix(piece, "e-")
-		})
-	}
-	for range texts {
-		text := ""
-		for range 1 + r.IntN(5) {
-			text += pieces[r.IntN(len(pieces))]
-		}
-		for _, request := range [][]string{{"ZADD", "z", text, "m"}, {"ZSCORE", "z", "m"},
-			{"ZCOUNT", "z", text, "inf"}} {
-			if ours, theirs := b.do(client, request...), conn.do(request...); ours != string(theirs) {
-				t.Fatalf("seed %d: %q\n here  %q\n redis %q", seed, request, ours, theirs)
-			}
-		}
-	}
 }

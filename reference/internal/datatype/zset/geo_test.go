@@ -1,4 +1,4 @@
-package engine
+package zset_test
 
 import (
 	"bytes"
@@ -6,20 +6,23 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest"
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 )
 
 // TestGeoSearchesAsRedis compares searches among random positions with redis-server, including the order of unsorted
 // results.
 func TestGeoSearchesAsRedis(t *testing.T) {
-	o := startOracle(t)
-	conn := connect(t, o)
-	b := newBench(t, testSetup{like: o})
-	client := b.client()
+	o := redistest.Start(t)
+	conn := redistest.Connect(t, o)
+	node := enginetest.Like(t, o)
+	client := node.Client()
 	r := rand.New(rand.NewPCG(1, 2))
 	same := func(args ...string) {
 		t.Helper()
-		here := b.do(client, args...)
-		if redis := conn.do(args...); !bytes.Equal([]byte(here), redis) {
+		here := node.Do(client, args...)
+		if redis := conn.Do(args...); !bytes.Equal([]byte(here), redis) {
 			t.Fatalf("%q\n here  %q\n redis %q", args, here, redis)
 		}
 	}
@@ -58,4 +61,14 @@ func TestGeoSearchesAsRedis(t *testing.T) {
 		}
 		same(args...)
 	}
+}
+
+// The distances are what GEOSEARCHSTORE with STOREDIST keeps on redis-server 7.0.15, in metres.
+func TestStoredDistancesHaveTheDigitsOfRedis(t *testing.T) {
+	node := enginetest.New(t)
+	s := node.Client()
+	node.Do(s, "GEOADD", "{g}", "13.361389", "38.115556", "Palermo", "15.087269", "37.502669", "Catania")
+	node.Do(s, "GEOSEARCHSTORE", "d{g}", "{g}", "FROMLONLAT", "15", "37", "BYRADIUS", "200", "km", "STOREDIST")
+	node.Want(s, "*4\r\n$7\r\nCatania\r\n$18\r\n56.441257870158204\r\n$7\r\nPalermo\r\n$18\r\n190.44242984775784\r\n",
+		"ZRANGE", "d{g}", "0", "-1", "WITHSCORES")
 }

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/clusterspec/clusterspec/reference/slot"
@@ -49,34 +48,4 @@ func TestGroupReadersFollowTheirSlot(t *testing.T) {
 			t.Errorf("the slot moves %v: reply %q, want %q; %d wait for an end", moves, got, want, b.waits.forEnds)
 		}
 	}
-}
-
-// TestReadsLastEntry: XREAD with + returns the last entry, or waits for the next one (Redis 7.4, Valkey 8).
-func TestReadsLastEntry(t *testing.T) {
-	b := newBench(t, testSetup{})
-	s, reader := b.client(), b.client()
-	one := func(id string) string {
-		return "*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n" + id + "\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n"
-	}
-	b.want(s, "*-1\r\n", "XREAD", "STREAMS", "s", "+")
-	if got := b.execute(reader, "XREAD", "BLOCK", "0", "STREAMS", "s", "+"); got != Blocked {
-		t.Fatalf("nobody waits for the first entry: %v", got)
-	}
-	b.do(s, "XADD", "s", "1-0", "f", "v")
-	if got := string(reader.Reply.Buf); got != one("1-0") {
-		t.Errorf("who waited got %q", got)
-	}
-	b.do(s, "XADD", "s", "2-0", "f", "v")
-	b.do(s, "XADD", "s", "3-0", "f", "v")
-	b.want(s, one("3-0"), "XREAD", "COUNT", "3", "STREAMS", "s", "+")
-	b.do(s, "XDEL", "s", "3-0")
-	b.want(s, one("2-0"), "XREAD", "BLOCK", "0", "STREAMS", "s", "+")
-	b.do(s, "XGROUP", "CREATE", "s", "g", "0")
-	if got := b.do(s, "XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", "+"); !strings.HasPrefix(got,
-		"-ERR The + ID is meaningless") {
-		t.Errorf("a group reads the last entry: %q", got)
-	}
-	old := newBench(t, testSetup{options: map[string]string{"compatibility": "redis-7.2"}})
-	old.want(old.client(), "-ERR Invalid stream ID specified as stream command argument\r\n", "XREAD", "STREAMS", "s",
-		"+")
 }

@@ -1,11 +1,11 @@
-package engine
+package enginetest
 
 import (
 	"bufio"
 	"bytes"
-	"embed"
 	"fmt"
-	"path"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,16 +13,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/engine"
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 	"github.com/clusterspec/clusterspec/reference/resp"
 )
 
-//go:embed testdata/diff
-var scripts embed.FS
-
-// TestSameRepliesAsRedis runs the scripts in testdata/diff against a live redis-server and an Engine, in both versions
-// of the protocol, and compares the replies byte by byte.
+// SameAsRedis runs the scripts in testdata/diff against a live redis-server and an Engine, in both versions of
+// the protocol, and compares the replies byte by byte.
 //
 // A line is a request, quoted as in redis-cli. It may start with the name of a client ("b> ") and the kind of
 // comparison:
@@ -37,33 +36,48 @@ var scripts embed.FS
 //
 // The engine emulates the release of the server. A line that begins with "[before 8.0]" or "[since 7.2]" is only for
 // those releases, and a comment gives the reason.
-func TestSameRepliesAsRedis(t *testing.T) {
-	o := startOracle(t)
-	files, err := scripts.ReadDir("testdata/diff")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no scripts: %v", err)
-	}
-	for _, file := range files {
-		text, err := scripts.ReadFile(path.Join("testdata/diff", file.Name()))
-		if err != nil {
-			t.Fatal(err)
-		}
+func SameAsRedis(t *testing.T) {
+	server := redistest.Start(t)
+	SameAs(t, server, "testdata/diff", func(t *testing.T) *Node {
+		return Like(t, server, "enable-debug-command", "yes", "cluster-enabled", "yes")
+	})
+}
+
+// SameAs is SameAsRedis for another server, folder and kind of node.
+func SameAs(t *testing.T, server *oracle.Server, folder string, newNode func(*testing.T) *Node) {
+	for _, file := range filesOf(t, folder+"/*.txt") {
+		name := filepath.Base(file)
 		for _, proto := range []int{2, 3} {
-			t.Run(strings.TrimSuffix(file.Name(), ".txt")+"/resp"+strconv.Itoa(proto), func(t *testing.T) {
-				options := map[string]string{"enable-debug-command": "yes", "cluster-enabled": "yes"}
-				d := &diffTest{t: t, oracle: o, proto: proto, name: file.Name(), clients: map[string]*diffClient{},
-					bench: newBench(t, testSetup{options: options, like: o})}
-				d.run(string(text))
+			t.Run(strings.TrimSuffix(name, ".txt")+"/resp"+strconv.Itoa(proto), func(t *testing.T) {
+				d := &diffTest{t: t, oracle: server, node: newNode(t), proto: proto, name: name,
+					clients: map[string]*diffClient{}}
+				d.run(read(t, file))
 			})
 		}
 	}
+}
+
+func filesOf(t *testing.T, pattern string) []string {
+	files, err := filepath.Glob(pattern)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no file matches %s: %v", pattern, err)
+	}
+	return files
+}
+
+func read(t *testing.T, file string) string {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 // diffTest runs one script on both servers.
 type diffTest struct {
 	t       *testing.T
 	oracle  *oracle.Server
-	bench   *bench
+	node    *Node
 	proto   int
 	name    string
 	clients map[string]*diffClient
@@ -71,13 +85,13 @@ type diffTest struct {
 
 // diffClient is a client with a connection to both servers.
 type diffClient struct {
-	session *Session
-	conn    *rawConn
+	session *engine.Session
+	conn    *redistest.Conn
 }
 
 func (d *diffTest) run(text string) {
-	d.client("cleaner").conn.do("FLUSHALL")
-	server := releaseOfServer(d.oracle)
+	d.client("cleaner").conn.Do("FLUSHALL")
+	server := redistest.Release(d.oracle)
 	scanner := bufio.NewScanner(strings.NewReader(text))
 	for n := 1; scanner.Scan(); n++ {
 		line := lineFor(server, strings.TrimSpace(scanner.Text()))
@@ -89,46 +103,37 @@ func (d *diffTest) run(text string) {
 		if len(c.session.Reply.Buf) > 0 {
 			d.t.Errorf("%s: client %s has unread replies: %q", d.name, name, c.session.Reply.Buf)
 		}
-		if got := c.conn.do("PING", "end of script"); !bytes.Contains(got, []byte("end of script")) {
+		if got := c.conn.Do("PING", "end of script"); !bytes.Contains(got, []byte("end of script")) {
 			d.t.Errorf("%s: client %s has unread replies of redis-server: %q", d.name, name, got)
 		}
 	}
 }
 
-var lineCondition = regexp.MustCompile(`^\[(before|since) (\d+\.\d+)\] `)
+var lineCondition = regexp.MustCompile(`^\[(before|since) (\d+)\.(\d+)\] `)
 
 // lineFor returns a line without its condition, or "" if it is for other releases.
 func lineFor(server release.Server, line string) string {
 	m := lineCondition.FindStringSubmatch(line)
-	switch {
-	case m == nil:
+	if m == nil {
 		return line
-	case (m[1] == "since") == (server.Number >= releaseOf(m[2])):
+	}
+	major, _ := strconv.Atoi(m[2])
+	minor, _ := strconv.Atoi(m[3])
+	if (m[1] == "since") == (server.Number >= 100*major+minor) {
 		return line[len(m[0]):]
 	}
 	return ""
-}
-
-func TestLinesForSomeReleases(t *testing.T) {
-	for line, want := range map[string]string{
-		"PING": "PING", "[since 7.4] PING": "PING", "[since 8.0] PING": "", "[before 7.4] PING": "",
-		"[before 8.0] b> PING": "b> PING",
-	} {
-		if got := lineFor(release.Server{Number: 704}, line); got != want {
-			t.Errorf("%s: %q, want %q", line, got, want)
-		}
-	}
 }
 
 // client returns a client by name, and connects it if necessary.
 func (d *diffTest) client(name string) *diffClient {
 	c := d.clients[name]
 	if c == nil {
-		c = &diffClient{d.bench.client(), connect(d.t, d.oracle)}
+		c = &diffClient{d.node.Client(), redistest.Connect(d.t, d.oracle)}
 		d.clients[name] = c
 		version := strconv.Itoa(d.proto)
-		c.conn.do("HELLO", version)
-		d.bench.do(c.session, "HELLO", version)
+		c.conn.Do("HELLO", version)
+		d.node.Do(c.session, "HELLO", version)
 		c.session.Reply.Buf = nil
 	}
 	return c
@@ -147,8 +152,8 @@ func (d *diffTest) step(n int, line string) {
 	}
 	if len(line) == 2 && line[1] == '<' {
 		c := d.client(line[:1])
-		d.bench.Tick(wallClock()) // a timeout may have passed
-		d.compare(n, line, "", takeValue(c.session), c.conn.read())
+		d.node.Tick(wallClock()) // a timeout may have passed
+		d.compare(n, line, "", takeValue(c.session), c.conn.Receive())
 		return
 	}
 	mode, request, ok := strings.Cut(line, ": ")
@@ -166,23 +171,33 @@ func (d *diffTest) step(n int, line string) {
 		if len(arg) == 3 && arg[0] == '<' && arg[2] == '>' {
 			other := d.client(texts[i][1:2])
 			args[i] = strconv.AppendUint(nil, other.session.ID, 10)
-			texts[i] = string(bytes.TrimSpace(other.conn.do("CLIENT", "ID")[1:]))
+			texts[i] = string(bytes.TrimSpace(other.conn.Do("CLIENT", "ID")[1:]))
 		}
 	}
-	d.bench.Now = wallClock()
-	d.bench.Execute(c.session, args)
-	c.conn.send(texts...)
+	d.node.Now = wallClock()
+	status := d.node.Execute(c.session, args)
+	c.conn.Send(texts...)
 	if mode != "none" {
-		d.compare(n, line, mode, takeValue(c.session), c.conn.read())
-	} else if c.session.wait.deadline == Never {
+		d.compare(n, line, mode, takeValue(c.session), c.conn.Receive())
+	} else if status == engine.Blocked {
 		d.untilBlocked()
 	}
 }
 
-// untilBlocked waits until redis-server has as many blocked clients as the Engine.
+// untilBlocked waits until redis-server has as many clients that are blocked without a timeout as the Engine.
 func (d *diffTest) untilBlocked() {
-	want := fmt.Appendf(nil, "blocked_clients:%d\r\n", len(d.bench.blocked))
-	for !bytes.Contains(d.client("cleaner").conn.do("INFO", "clients"), want) {
+	waiting := func(info string) int {
+		count := func(field string) (n int) {
+			_, rest, _ := strings.Cut(info, "\n"+field+":")
+			_, _ = fmt.Sscanf(rest, "%d", &n)
+			return n
+		}
+		return count("blocked_clients") - count("clients_in_timeout_table")
+	}
+	c := d.client("cleaner")
+	want := waiting(d.node.Do(c.session, "INFO", "clients"))
+	c.session.Reply.Buf = nil
+	for waiting(string(c.conn.Do("INFO", "clients"))) != want {
 		time.Sleep(time.Millisecond)
 	}
 }
@@ -190,16 +205,7 @@ func (d *diffTest) untilBlocked() {
 // compare compares our reply with that of Redis.
 func (d *diffTest) compare(n int, line, mode string, ours, theirs []byte) {
 	d.t.Helper()
-	same := bytes.Equal(ours, theirs)
-	switch mode {
-	case "shape":
-		same = len(ours) > 0 && ours[0] == theirs[0]
-	case "sorted":
-		same = slices.Equal(sortedLines(ours), sortedLines(theirs))
-	case "about":
-		same = slices.EqualFunc(strings.Fields(string(ours)), strings.Fields(string(theirs)), aboutEqual)
-	}
-	if !same {
+	if !sameReply(mode, string(ours), string(theirs)) {
 		d.t.Errorf("%s:%d: %s\n here  %q\n redis %q", d.name, n, line, ours, theirs)
 	}
 }
@@ -214,9 +220,15 @@ func aboutEqual(a, b string) bool {
 	return max(m, n)-min(m, n) <= 250
 }
 
-// sortedLines sorts the elements of a reply.
-func sortedLines(reply []byte) []string {
-	lines := strings.Split(string(reply), "\r\n")
-	slices.Sort(lines)
-	return lines
+// sameReply compares two replies as the line specifies.
+func sameReply(mode, got, want string) bool {
+	switch mode {
+	case "shape":
+		return got != "" && want != "" && got[0] == want[0]
+	case "sorted":
+		return slices.Equal(redistest.SortedLines([]byte(got)), redistest.SortedLines([]byte(want)))
+	case "about":
+		return slices.EqualFunc(strings.Fields(got), strings.Fields(want), aboutEqual)
+	}
+	return got == want
 }

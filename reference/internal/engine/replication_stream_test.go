@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest/redistest"
 	"github.com/clusterspec/clusterspec/reference/internal/release"
 	"github.com/clusterspec/clusterspec/reference/replication"
 	"github.com/clusterspec/clusterspec/reference/resp"
@@ -290,17 +291,17 @@ GEORADIUSBYMEMBER {t}g a 1 km STORE {t}found
 GEORADIUSBYMEMBER {t}nosuch a 1 km STORE {t}found
 GEORADIUSBYMEMBER {t}nosuch a 1 km STORE {t}found
 `
-	o := startOracle(t)
+	o := redistest.Start(t)
 	b := newBench(t, testSetup{like: o, options: map[string]string{"enable-debug-command": "yes",
 		"compatibility": "redis-7.0"}})
-	theirs := &streamReader{conn: connect(t, o)}
+	theirs := &streamReader{conn: redistest.Connect(t, o)}
 	theirs.follow(t)
 	b.Source.Open(replication.NewID(b.Rand))
 	ours := b.client()
 	ours.Replica = &ReplicaLink{Online: true}
 	b.Follow(ours, true)
 
-	client, conn, server := b.client(), connect(t, o), releaseOfServer(o)
+	client, conn, server := b.client(), redistest.Connect(t, o), redistest.Release(o)
 	for _, line := range strings.Split(strings.TrimSpace(script), "\n") {
 		if millis, ok := strings.CutPrefix(line, "sleep "); ok {
 			ms, _ := strconv.Atoi(millis)
@@ -315,7 +316,7 @@ GEORADIUSBYMEMBER {t}nosuch a 1 km STORE {t}found
 				texts[i] = string(arg)
 			}
 			b.do(client, texts...)
-			conn.do(texts...)
+			conn.Do(texts...)
 		}
 		want, got := theirs.untilMarker(t), string(ours.Reply.Buf)
 		ours.Reply.Buf = nil
@@ -335,7 +336,9 @@ func sameStream(server release.Server, requests, got, want string) bool {
 		return strings.Contains(got, "HSET\r\n") // on purpose, so that older replicas understand it
 	case server.Has(release.Redis82) && strings.Contains(requests, "XREADGROUP"):
 		// The effect is the same: XGROUP SETID overrides the LASTID of XCLAIM, and a consumer may be created after it.
-		lines := func(text string) []string { return sortedLines([]byte(lastIDInStream.ReplaceAllString(text, ""))) }
+		lines := func(text string) []string {
+			return redistest.SortedLines([]byte(lastIDInStream.ReplaceAllString(text, "")))
+		}
 		return slices.Equal(lines(got), lines(want))
 	}
 	return got == want
@@ -366,15 +369,15 @@ func withoutTimes(stream string) string {
 }
 
 // streamReader reads the replication stream of a server.
-type streamReader struct{ conn *rawConn }
+type streamReader struct{ conn *redistest.Conn }
 
 // follow starts replication and skips the snapshot.
 func (s *streamReader) follow(t *testing.T) {
 	t.Helper()
-	fmt.Fprint(s.conn.conn, "SYNC\r\n")
-	s.conn.conn.SetReadDeadline(time.Now().Add(hangLimit))
+	fmt.Fprint(s.conn, "SYNC\r\n")
+	s.conn.SetReadDeadline(time.Now().Add(redistest.HangLimit))
 	for {
-		line, err := s.conn.r.ReadString('\n')
+		line, err := s.conn.Reader.ReadString('\n')
 		if err != nil {
 			t.Fatalf("waiting for the snapshot: %v", err)
 		}
@@ -383,7 +386,7 @@ func (s *streamReader) follow(t *testing.T) {
 			if err != nil {
 				t.Fatalf("snapshot of %q bytes: %v", size, err)
 			}
-			if _, err := io.CopyN(io.Discard, s.conn.r, int64(n)); err != nil {
+			if _, err := io.CopyN(io.Discard, s.conn.Reader, int64(n)); err != nil {
 				t.Fatal(err)
 			}
 			return
@@ -396,28 +399,10 @@ func (s *streamReader) untilMarker(t *testing.T) string {
 	t.Helper()
 	var stream []byte
 	for !bytes.HasSuffix(stream, resp.AppendCommandStrings(nil, "SET", "marker", "set")) {
-		one := s.conn.read()
+		one := s.conn.Receive()
 		if !bytes.Equal(one, resp.AppendCommandStrings(nil, "PING")) {
 			stream = append(stream, one...)
 		}
 	}
 	return string(stream)
-}
-
-// TestReadGroupTellsEntriesRead: the number of entries read by a group is propagated, as since Redis 7.4.
-func TestReadGroupTellsEntriesRead(t *testing.T) {
-	for release, propagated := range map[string]bool{"default": true, "redis-7.2": false, "valkey-8.0": true} {
-		b := newBench(t, testSetup{options: map[string]string{"compatibility": release}})
-		b.Source.Open(replication.NewID(b.Rand))
-		replica := b.client()
-		replica.Replica = &ReplicaLink{Online: true}
-		b.Follow(replica, true)
-		s := b.client()
-		for _, request := range []string{"XADD s 1-1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >"} {
-			b.do(s, strings.Fields(request)...)
-		}
-		if got := string(replica.Reply.Buf); strings.Contains(got, "ENTRIESREAD") != propagated {
-			t.Errorf("%s: %q", release, got)
-		}
-	}
 }

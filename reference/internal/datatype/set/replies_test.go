@@ -1,0 +1,9 @@
+package set_test
+
+import (
+	"testing"
+
+	"github.com/clusterspec/clusterspec/reference/internal/enginetest"
+)
+
+func TestSameRepliesAsRedis(t *testing.T) { enginetest.SameAsRedis(t) }
