@@ -90,7 +90,7 @@ func (s *script) slotSeized(e event) {
 	}
 	s.do(`a client sends "CLUSTER BUMPEPOCH" to node %s`, taker)
 	s.do(`a client sends "CLUSTER SETSLOT %d NODE <%s.id>" to node %s`, slot, taker, taker)
-	s.demand("every node names %s as the owner of slot %d", taker, slot)
+	s.demand("every running node names %s as the owner of slot %d", taker, slot)
 	s.because("the claim with the greater config epoch wins")
 }
 

@@ -3,6 +3,7 @@ package storm
 import (
 	"bytes"
 	"context"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -255,6 +256,29 @@ func TestNoReplicaWithOldDataHasToTakeOver(t *testing.T) {
 	if drawn[true] > 0 || drawn[false] == 0 {
 		t.Errorf("a primary with a stalled replica stops %d times with frequent pings, and %d times without",
 			drawn[true], drawn[false])
+	}
+}
+
+func TestNoStepAsksANodeThatIsDown(t *testing.T) {
+	can := (&search{player: &fakePlayer{}, places: make(chan struct{}, 1)}).examine(t.Context())
+	fails := regexp.MustCompile(`^nodes? (.+) (?:is|are) (?:killed|stopped|paused)`)
+	returns := regexp.MustCompile(`^nodes? (.+) (?:is|are) (?:restarted|resumed)`)
+	asksAll := regexp.MustCompile(`(?:^|timeouts? |set to .* on )every node\b`)
+	for number := range 10000 {
+		s, down := write(draw(1, number, can, number%5 == 0, kinds), can), map[string]bool{}
+		for _, l := range s.lines {
+			if m := fails.FindStringSubmatch(l.text); m != nil {
+				for name := range strings.SplitSeq(m[1], ", ") {
+					down[name] = true
+				}
+			} else if m := returns.FindStringSubmatch(l.text); m != nil {
+				maps.DeleteFunc(down, func(name string, _ bool) bool { return strings.Contains(m[1], name) })
+			} else if l.text == "every node is restarted" || strings.HasPrefix(l.text, "the cluster recovers") {
+				clear(down)
+			} else if len(down) > 0 && asksAll.MatchString(l.text) {
+				t.Fatalf("%s: %q while these are down: %v", s.title(), l.text, down)
+			}
+		}
 	}
 }
 
