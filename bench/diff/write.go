@@ -7,6 +7,8 @@ import (
 	"text/tabwriter"
 
 	"github.com/clusterspec/clusterspec/bench/stats"
+	"github.com/clusterspec/clusterspec/internal/markdown"
+	"github.com/clusterspec/clusterspec/reports/text"
 )
 
 var head = []string{"", "target", "ratio to the base before", "now", "now / before", ""}
@@ -30,27 +32,31 @@ func (d *Diff) WriteText(w io.Writer) error {
 	table := tabwriter.NewWriter(w, 0, 0, padding, ' ', 0)
 	fmt.Fprintln(table, strings.Join(head, "\t"))
 	for _, c := range d.Changes {
-		fmt.Fprintln(table, strings.Join(c.Cells(), "\t"))
+		cells := c.Cells()
+		for i := range cells {
+			cells[i] = text.OneLine(cells[i], 0)
+		}
+		fmt.Fprintln(table, strings.Join(cells, "\t"))
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	for _, note := range d.notes() {
-		fmt.Fprintln(w, note)
+		fmt.Fprintln(w, text.OneLine(note, 0))
 	}
-	_, err := fmt.Fprintln(w, d.headline())
+	_, err := fmt.Fprintln(w, text.OneLine(d.headline(), 0))
 	return err
 }
 
 // WriteMarkdown formats the difference as Markdown.
 func (d *Diff) WriteMarkdown(w io.Writer) error {
-	fmt.Fprintf(w, "# What changed\n\n%s\n\n| %s |\n|%s\n", d.headline(), strings.Join(head, " | "),
+	fmt.Fprintf(w, "# What changed\n\n%s\n\n| %s |\n|%s\n", markdown.Text(d.headline()), strings.Join(head, " | "),
 		"---|---|---|---|---:|---|")
 	for _, c := range d.Changes {
-		fmt.Fprintf(w, "| %s |\n", strings.Join(c.Cells(), " | "))
+		fmt.Fprint(w, markdown.Row(c.Cells()))
 	}
 	for _, note := range d.notes() {
-		fmt.Fprintf(w, "\n- %s\n", note)
+		fmt.Fprintf(w, "\n- %s\n", markdown.Text(note))
 	}
 	_, err := fmt.Fprintln(w)
 	return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/bench/result"
+	"github.com/clusterspec/clusterspec/reports/text"
 )
 
 // Console prints the progress and the results of a run.
@@ -16,7 +17,8 @@ type Console struct{ Text, Progress io.Writer }
 
 func (c *Console) Starting(name string, elapsed, estimate time.Duration) {
 	left := max(estimate-elapsed, time.Second).Round(time.Second)
-	fmt.Fprintf(c.Progress, "%s (%v elapsed, about %v left)\n", name, elapsed.Round(time.Second), left)
+	fmt.Fprintf(c.Progress, "%s (%v elapsed, about %v left)\n", text.OneLine(name, 0),
+		elapsed.Round(time.Second), left)
 }
 
 func (c *Console) Series(s *result.Series)     { WriteSeries(c.Text, s) }
@@ -27,7 +29,7 @@ func (c *Console) Growths(g []result.Growth)   { WriteGrowths(c.Text, g) }
 
 // WriteSeries formats a series for a terminal.
 func WriteSeries(w io.Writer, s *result.Series) error {
-	fmt.Fprintf(w, "\n%s\n", title(s))
+	fmt.Fprintf(w, "\n%s\n", text.OneLine(title(s), 0))
 	parties := [][]string{{"", "requests/s", "CPU/request", "p50", "p99", "p99.9", "max", "generator"}}
 	for _, p := range s.Parties {
 		parties = append(parties, partyCells(&p))
@@ -46,7 +48,7 @@ func WriteSeries(w io.Writer, s *result.Series) error {
 		return err
 	}
 	for _, note := range s.Notes() {
-		fmt.Fprintln(w, "  "+note)
+		fmt.Fprintln(w, "  "+text.OneLine(note, 0))
 	}
 	return nil
 }
@@ -63,7 +65,7 @@ func WriteFigures(w io.Writer, figures []result.Figure) error {
 
 // WriteTimeline formats a timeline for a terminal.
 func WriteTimeline(w io.Writer, t *result.Timeline) error {
-	fmt.Fprintf(w, "\n%s\n", timelineTitle(t))
+	fmt.Fprintf(w, "\n%s\n", text.OneLine(timelineTitle(t), 0))
 	rows := [][]string{{"phase", "requests", "failed", "redirects", "p50", "p99", "worst second", "max", ""}}
 	for i := range t.Phases {
 		rows = append(rows, phaseCells(&t.Phases[i]))
@@ -72,7 +74,7 @@ func WriteTimeline(w io.Writer, t *result.Timeline) error {
 		return err
 	}
 	for _, note := range t.Notes() {
-		fmt.Fprintln(w, "  "+note)
+		fmt.Fprintln(w, "  "+text.OneLine(note, 0))
 	}
 	return nil
 }
@@ -81,7 +83,7 @@ func writeZone(w io.Writer, z *result.Zone) error {
 	fmt.Fprintf(w, "\n%s: median (range)\n", z.Title())
 	err := align(w, "  ", append([][]string{result.ZoneHead}, z.Rows()...))
 	for _, note := range z.Notes() {
-		fmt.Fprintln(w, "  "+note)
+		fmt.Fprintln(w, "  "+text.OneLine(note, 0))
 	}
 	return err
 }
@@ -102,7 +104,11 @@ func align(w io.Writer, indent string, rows [][]string) error {
 	const padding = 2
 	table := tabwriter.NewWriter(w, 0, 0, padding, ' ', 0)
 	for _, cells := range rows {
-		fmt.Fprintln(table, indent+strings.Join(cells, "\t"))
+		printable := make([]string, len(cells))
+		for i, cell := range cells {
+			printable[i] = text.Printable(cell)
+		}
+		fmt.Fprintln(table, indent+strings.Join(printable, "\t"))
 	}
 	return table.Flush()
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/duet"
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/stats"
+	"github.com/clusterspec/clusterspec/internal/markdown"
 )
 
 // writeOverview writes a short overview: for each target and workload the ratios to the base.
@@ -24,9 +25,9 @@ func writeOverview(b *strings.Builder, r *result.Result) {
 	}
 	fmt.Fprintf(b, "\n## At a glance\n\nRatios to %s. A ratio in parentheses is inconclusive.\n\n| | "+
 		"requests/s | CPU/request | p50 | p99 |\n|---|---:|---:|---:|---:|\n",
-		r.Targets[0].Name)
+		markdown.Text(r.Targets[0].Name))
 	for _, row := range rows {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(row, " | "))
+		b.WriteString(markdown.Row(row))
 	}
 }
 

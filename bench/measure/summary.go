@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/bench/duet"
 	"github.com/clusterspec/clusterspec/bench/result"
+	"github.com/clusterspec/clusterspec/internal/markdown"
 )
 
 // Summary formats a result as Markdown.
@@ -21,8 +22,8 @@ func Summary(r *result.Result) string {
 		if i == 0 {
 			role = "the base of all ratios"
 		}
-		fmt.Fprintf(&b, "- **%s**: %s %s, %s, `%s`; %s\n", t.Name, t.Server, t.Version, result.Plural(t.Nodes, "node"),
-			t.Spec, role)
+		fmt.Fprintf(&b, "- **%s**: %s, %s, %s; %s\n", markdown.Text(t.Name), markdown.Text(t.Server+" "+t.Version),
+			result.Plural(t.Nodes, "node"), markdown.Code(t.Spec), role)
 	}
 	writeOverview(&b, r)
 	if len(r.Gates) > 0 {
@@ -40,7 +41,7 @@ func Summary(r *result.Result) string {
 			"---:|---:|---|---|")
 		for i := range r.Figures {
 			for _, cells := range figureRows(&r.Figures[i]) {
-				fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
+				b.WriteString(markdown.Row(cells))
 			}
 		}
 	}
@@ -52,14 +53,14 @@ func Summary(r *result.Result) string {
 	}
 	for i := range r.Growths {
 		g := &r.Growths[i]
-		fmt.Fprintf(&b, "\n## As %s grow: %s\n\n", g.X, g.Title)
+		fmt.Fprintf(&b, "\n## As %s grow: %s\n\n", g.X, markdown.Text(g.Title))
 		rows := growthRows(g)
-		fmt.Fprintf(&b, "| %s |\n|---|%s\n", strings.Join(rows[0], " | "), strings.Repeat("---:|", len(rows[0])-1))
+		fmt.Fprintf(&b, "%s|---|%s\n", markdown.Row(rows[0]), strings.Repeat("---:|", len(rows[0])-1))
 		for _, cells := range rows[1:] {
-			fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
+			b.WriteString(markdown.Row(cells))
 		}
 		if g.Note != "" {
-			fmt.Fprintf(&b, "\n%s.\n", g.Note)
+			fmt.Fprintf(&b, "\n%s.\n", markdown.Text(g.Note))
 		}
 	}
 	writeMethod(&b, r)
@@ -73,7 +74,7 @@ func writeGatesMarkdown(b *strings.Builder, gates []result.Gate) {
 	table := func(gates []result.Gate) {
 		fmt.Fprintf(b, "\n| gate | measured | of | verdict |\n|---|---|---|---|\n")
 		for _, g := range gates {
-			fmt.Fprintf(b, "| %s | %s | %s | %s |\n", g.Name, g.Measurement, g.Target, g.Words)
+			b.WriteString(markdown.Row([]string{g.Name, g.Measurement, g.Target, g.Words}))
 		}
 	}
 	if len(others) > 0 {
@@ -85,17 +86,17 @@ func writeGatesMarkdown(b *strings.Builder, gates []result.Gate) {
 }
 
 func writeSeriesMarkdown(b *strings.Builder, s *result.Series) {
-	fmt.Fprintf(b, "\n## %s\n\n", title(s))
+	fmt.Fprintf(b, "\n## %s\n\n", markdown.Text(title(s)))
 	fmt.Fprintf(b, "| | requests/s | CPU/request | p50 | p99 | p99.9 | max | generator "+
 		"|\n|---|---:|---:|---:|---:|---:|---:|---:|\n")
 	for _, p := range s.Parties {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(partyCells(&p), " | "))
+		b.WriteString(markdown.Row(partyCells(&p)))
 	}
 	if len(s.Workers) > 0 {
 		fmt.Fprintf(b, "\n| %s |\n|---%s|\n", strings.Join(result.WorkerHead, " | "),
 			strings.Repeat("|---:", len(result.WorkerHead)-1))
 		for i := range s.Workers {
-			fmt.Fprintf(b, "| %s |\n", strings.Join(s.Workers[i].Cells(), " | "))
+			b.WriteString(markdown.Row(s.Workers[i].Cells()))
 		}
 	}
 	if len(s.Comparisons) > 0 {
@@ -103,10 +104,10 @@ func writeSeriesMarkdown(b *strings.Builder, s *result.Series) {
 			"|\n|---|---|---:|---|---:|---|\n")
 	}
 	for _, c := range s.Comparisons {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(comparisonCells(&c), " | "))
+		b.WriteString(markdown.Row(comparisonCells(&c)))
 	}
 	for _, note := range s.Notes() {
-		fmt.Fprintf(b, "\n%s\n", note)
+		fmt.Fprintf(b, "\n%s\n", markdown.Text(note))
 	}
 }
 
@@ -130,20 +131,20 @@ func writeMethod(b *strings.Builder, r *result.Result) {
 		orUnknown(e.CPU), e.Cores, e.OS, orUnknown(e.Kernel), e.GoVersion, e.MaxProcs, orUnknown(e.LoadBefore),
 		orUnknown(e.LoadAfter), 100*e.StealShare)
 	for _, note := range e.Notes() {
-		fmt.Fprintf(b, "- %s\n", note)
+		fmt.Fprintf(b, "- %s\n", markdown.Text(note))
 	}
-	fmt.Fprintf(b, "- clusterspec %s, seed %d, %s to %s: `%s`\n", orUnknown(r.Suite), r.Seed,
-		r.Started.Format(time.RFC3339), r.Finished.Format(time.RFC3339), strings.Join(r.Command, " "))
+	fmt.Fprintf(b, "- clusterspec %s, seed %d, %s to %s: %s\n", orUnknown(r.Suite), r.Seed,
+		r.Started.Format(time.RFC3339), r.Finished.Format(time.RFC3339), markdown.Code(strings.Join(r.Command, " ")))
 }
 
 func writeTimelineMarkdown(b *strings.Builder, t *result.Timeline) {
 	fmt.Fprintf(b, "\n## %s\n\n| phase | requests | failed | redirects | p50 | p99 | worst second | max | "+
-		"|\n|---|---:|---:|---:|---:|---:|---:|---:|---|\n", timelineTitle(t))
+		"|\n|---|---:|---:|---:|---:|---:|---:|---:|---|\n", markdown.Text(timelineTitle(t)))
 	for i := range t.Phases {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(phaseCells(&t.Phases[i]), " | "))
+		b.WriteString(markdown.Row(phaseCells(&t.Phases[i])))
 	}
 	for _, note := range t.Notes() {
-		fmt.Fprintf(b, "\n%s\n", note)
+		fmt.Fprintf(b, "\n%s\n", markdown.Text(note))
 	}
 }
 
@@ -151,9 +152,9 @@ func writeZoneMarkdown(b *strings.Builder, z *result.Zone) {
 	fmt.Fprintf(b, "\n## %s\n\nMedians, with their ranges.\n\n| %s |\n|---%s|\n", z.Title(),
 		strings.Join(result.ZoneHead, " | "), strings.Repeat("|---:", len(result.ZoneHead)-1))
 	for _, cells := range z.Rows() {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(cells, " | "))
+		b.WriteString(markdown.Row(cells))
 	}
 	for _, note := range z.Notes() {
-		fmt.Fprintf(b, "\n%s\n", note)
+		fmt.Fprintf(b, "\n%s\n", markdown.Text(note))
 	}
 }

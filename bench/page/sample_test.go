@@ -195,7 +195,7 @@ func endedTimeline() result.Timeline {
 
 // hostile is a result whose texts contain markup.
 func hostile() *result.Result {
-	const attack = `</title><script>owned()</script><img src=x onerror=owned()>"'`
+	const attack = `</title><script>owned()</script><img src=x onerror=owned()>"'` + "\x1b[2J|[a](b)"
 	r := sample()
 	r.Targets[1].Name, r.Targets[1].Spec = attack, attack
 	for i := range r.Series {
@@ -210,3 +210,6 @@ func hostile() *result.Result {
 	r.Zones[0].Parties[0].Name = attack
 	return r
 }
+
+// Hostile is for the tests of what else is made of a result.
+var Hostile = hostile

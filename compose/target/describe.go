@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
@@ -38,7 +39,17 @@ func described(info map[string]string) Description {
 		server = "redis"
 	}
 	version := cmp.Or(info[strings.ToLower(server)+"_version"], info["version"], info["redis_version"])
-	return Description{Server: server, Version: version, Level: info["redis_version"]}
+	return Description{Server: printable(server), Version: printable(version), Level: printable(info["redis_version"])}
+}
+
+// printable replaces control characters: the name of a server is part of many lines.
+func printable(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return unicode.ReplacementChar
+	}, name)
 }
 
 // notAProduct matches what else has a version in INFO server: Redis, tools, libraries and formats. The reference

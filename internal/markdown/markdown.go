@@ -10,9 +10,16 @@ import (
 // Text returns plain as one line, with Markdown, HTML and control characters escaped.
 func Text(plain string) string {
 	var b strings.Builder
-	for _, r := range text.Printable(plain) {
+	plain = text.Printable(plain)
+	mayLink := strings.Contains(plain, "](") || strings.Contains(plain, "]:") // an interval is written [1, 2]
+	for _, r := range plain {
 		switch r {
-		case '\\', '`', '*', '_', '[', ']', '|', '#', '~', '!':
+		case '[', ']':
+			if mayLink {
+				b.WriteByte('\\')
+			}
+			b.WriteRune(r)
+		case '\\', '`', '*', '_', '|', '#', '~', '!':
 			b.WriteByte('\\')
 			b.WriteRune(r)
 		case '<':
@@ -28,4 +35,25 @@ func Text(plain string) string {
 		}
 	}
 	return b.String()
+}
+
+// Row returns a line of a table.
+func Row(cells []string) string {
+	line := "|"
+	for _, cell := range cells {
+		line += " " + Text(cell) + " |"
+	}
+	return line + "\n"
+}
+
+// Code returns plain as one line of code, for use outside of tables.
+func Code(plain string) string {
+	plain, fence := text.OneLine(plain, 0), "`"
+	for strings.Contains(plain, fence) {
+		fence += "`"
+	}
+	if len(fence) > 1 {
+		plain = " " + plain + " "
+	}
+	return fence + plain + fence
 }

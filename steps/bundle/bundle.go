@@ -16,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/internal/markdown"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps"
+	"github.com/clusterspec/clusterspec/steps/internal/show"
 )
 
 // Bundle is the result of a scenario on one target, with its recording.
@@ -49,10 +50,10 @@ func (b *Bundle) Write(dir string) error {
 	}
 	for _, n := range b.Recording.Nodes {
 		for name, text := range map[string]string{
-			"nodes.before.txt": n.Before.ClusterNodes,
-			"nodes.at.txt":     n.At.ClusterNodes, "nodes.after.txt": n.After.ClusterNodes,
+			"nodes.before.txt": show.File(n.Before.ClusterNodes),
+			"nodes.at.txt":     show.File(n.At.ClusterNodes), "nodes.after.txt": show.File(n.After.ClusterNodes),
 			"nodes.before.conf": n.Before.NodesConf, "nodes.at.conf": n.At.NodesConf,
-			"nodes.after.conf": n.After.NodesConf, "log.txt": n.Log,
+			"nodes.after.conf": n.After.NodesConf, "log.txt": show.File(n.Log),
 		} {
 			if text != "" {
 				files[filepath.Join("nodes", n.Name, name)] = text

@@ -17,6 +17,7 @@ import (
 	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 	"github.com/clusterspec/clusterspec/steps/bundle"
+	"github.com/clusterspec/clusterspec/steps/internal/show"
 	"github.com/clusterspec/clusterspec/steps/internal/storm"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/controller"
 )
@@ -106,7 +107,7 @@ func (o *stormOutput) writeLogs(f *storm.Finding) {
 	for _, node := range slices.Sorted(maps.Keys(logs)) {
 		if file := path.Join(f.Name, "logs", node+".txt"); logs[node] != "" {
 			f.Logs = append(f.Logs, file)
-			o.write(filepath.Join(o.flags.run.out, file), []byte(logs[node]))
+			o.write(filepath.Join(o.flags.run.out, file), []byte(show.File(logs[node])))
 		}
 	}
 }
