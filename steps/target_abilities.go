@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/secure"
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -36,6 +37,8 @@ func abilities() map[string]func(context.Context, target.Node) string {
 		"config-file":       configFileMissing,
 		"debug":             debugMissing,
 		"no-modules":        modulesLoaded,
+		"no-password":       passwordNeeded,
+		"no-tls":            tlsNeeded,
 		"redis-cli":         tool.RedisCLIMissing,
 		"exporter":          tool.ExporterMissing,
 		"controller":        controller.ControllerMissing,
@@ -241,6 +244,20 @@ func modulesLoaded(ctx context.Context, n target.Node) string {
 		if path, _ := module.Get("path"); strings.HasSuffix(path.Text, ".so") {
 			return "the server has loaded the module " + path.Text
 		}
+	}
+	return ""
+}
+
+func passwordNeeded(ctx context.Context, _ target.Node) string {
+	if access.Of(ctx).Password != "" {
+		return "clients need a password"
+	}
+	return ""
+}
+
+func tlsNeeded(ctx context.Context, _ target.Node) string {
+	if access.Of(ctx).TLS != nil {
+		return "clients need TLS"
 	}
 	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
@@ -55,7 +56,7 @@ func (c *candidate) whyImpossible(need string) string {
 	atStart := slices.ContainsFunc(startupChecks(), func(t startupCheck) bool {
 		return slices.Contains(t.abilities, need)
 	})
-	if need == "config-file" || need == "no-modules" || abilitySince[need] != "" || atStart && c.exists {
+	if need == "config-file" || strings.HasPrefix(need, "no-") || abilitySince[need] != "" || atStart && c.exists {
 		return c.missing[need]
 	}
 	return ""

@@ -68,7 +68,7 @@ Feature: Clients and their connections
         | AUTH secret                   | simple "OK" |
         | CONFIG SET requirepass ""     | simple "OK" |
 
-    @id:basics/login/7 @must @since:6.0 @needs:config @cmd:auth
+    @id:basics/login/7 @must @since:6.0 @needs:config @needs:no-password @cmd:auth
     Scenario: A new password replaces the old one
       Given a cluster of 1 primary
       And "requirepass" is set to "first" on node A

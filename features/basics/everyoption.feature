@@ -5,7 +5,7 @@ Feature: Every option
 
   Rule: CONFIG REWRITE keeps the value of every option for the next start
 
-    @id:basics/everyoption/1 @must @since:7.0 @needs:config @needs:config-file @needs:restart @cmd:config-set @cmd:config-get @cmd:config-rewrite
+    @id:basics/everyoption/1 @must @since:7.0 @needs:config @needs:config-file @needs:restart @needs:no-tls @cmd:config-set @cmd:config-get @cmd:config-rewrite
     Scenario: Every option keeps a new value, and its first one after that
       Given a cluster of 1 primary
       When every option of node A gets another value

@@ -48,7 +48,7 @@ Feature: Options
         | CONFIG GET cluster-replica-no-failover | array [bulk "cluster-replica-no-failover", bulk "no"] |
         | CONFIG GET cluster-preferred-endpoint-type | array [bulk "cluster-preferred-endpoint-type", bulk "ip"] |
 
-    @id:basics/options/2 @must @since:7.0 @needs:config @cmd:config-set @cmd:config-get
+    @id:basics/options/2 @must @since:7.0 @needs:config @needs:no-tls @cmd:config-set @cmd:config-get
     Scenario: CONFIG SET names the option with the wrong value, and changes none of the others
       Given a node that serves every slot
       When a client sends to node A:
@@ -199,7 +199,7 @@ Feature: Options
       And the client sends the rest, "EVAL \"return string.rep('x', 2000000)\" 0\r\n"
       Then within 2 node timeouts the connection is closed
 
-    @id:basics/options/7 @must @since:7.0 @needs:config @cmd:config-set
+    @id:basics/options/7 @must @since:7.0 @needs:config @needs:no-tls @needs:no-password @cmd:config-set
     Scenario: A client that comes when there are maxclients is turned away, and connected ones stay
       Given a cluster of 1 primary
       When another client sends "PING" to node A

@@ -137,7 +137,7 @@ Feature: A replica that cannot apply what its primary sends
       When "key-load-delay" is set to "0" on node B
       Then within 5 node timeouts the key count of node B is 3000
 
-    @id:failure/held/6 @must @since:7.0 @needs:config @cmd:client-kill @cmd:exec @cmd:cluster-failover
+    @id:failure/held/6 @must @since:7.0 @needs:config @needs:no-password @cmd:client-kill @cmd:exec @cmd:cluster-failover
     Scenario: A replica that cannot log in has no link and no data, and can still take over and hand back
       Given a cluster of 1 primary and 1 node without slots
       And "masterauth" is set to "wrong" on node B

@@ -6,7 +6,7 @@ Feature: The link between a replica and its primary
 
   Rule: A replica accepts both forms of a snapshot, and then applies the stream
 
-    @id:failure/link/1 @must @needs:puppet @cmd:cluster-replicate
+    @id:failure/link/1 @must @needs:puppet @needs:no-password @cmd:cluster-replicate
     Scenario Outline: A replica loads a snapshot <form>, and then applies the stream
       Given a cluster of 1 primary and 1 node without slots
       And a puppet X joins

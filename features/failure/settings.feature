@@ -105,7 +105,7 @@ Feature: Settings that change while the cluster runs
       When node C is killed
       Then within 2 node timeouts "PING" sent to node C1 gives an error that begins with "MASTERDOWN"
 
-    @id:failure/settings/11 @must @since:7.0 @needs:config @cmd:config-set
+    @id:failure/settings/11 @must @since:7.0 @needs:config @needs:no-tls @cmd:config-set
     Scenario: CONFIG SET changes all of its options or none
       Given a cluster of 3 primaries
       When a client sends to node A:

@@ -315,7 +315,7 @@ Feature: Blocked clients
       Then there is no answer yet
       And within 3 node timeouts the answer is simple "OK"
 
-    @id:migration/pause/2 @must @cmd:client-pause
+    @id:migration/pause/2 @must @needs:no-password @cmd:client-pause
     Scenario: CLIENT PAUSE delays reads and writes, and ends by itself
       Given a cluster of 1 primary
       And key "hello" holds "1"

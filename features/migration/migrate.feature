@@ -166,7 +166,7 @@ Feature: MIGRATE
       When node B is resumed
       Then within 10 node timeouts "CLUSTER COUNTKEYSINSLOT 866" sent to node A gives integer 200
 
-    @id:migration/migrate/18 @must @needs:pause @cmd:migrate
+    @id:migration/migrate/18 @must @needs:pause @needs:no-tls @cmd:migrate
     Scenario: The late reply to a MIGRATE that has timed out does not count for the next one
       Given key "hello" holds "old"
       And slot 866 is migrating from node A to node B

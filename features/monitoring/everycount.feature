@@ -152,7 +152,7 @@ Feature: Every count
         | PFCOUNT {k}p {k}n                                   | 1 hit, 1 miss                |
         | PFMERGE {k}p2 {k}p                                  | 1 hit, 1 miss, 1 change      |
 
-    @id:monitoring/everycount/2 @must @since:7.0 @cmd:info
+    @id:monitoring/everycount/2 @must @since:7.0 @needs:no-password @cmd:info
     Scenario: Failed, rejected and unknown calls are counted apart, also those of scripts and transactions
       Given a cluster of 1 primary
       And key "{k}s" holds "x"

@@ -228,7 +228,7 @@ Feature: The rules of users
         | GET hello    | null                                  |
       Then "ACL DELUSER joe" sent to node A gives integer 1
 
-    @id:secure/users/5 @must @since:7.0 @needs:config @cmd:auth @cmd:config-set
+    @id:secure/users/5 @must @since:7.0 @needs:config @needs:no-password @cmd:auth @cmd:config-set
     Scenario: requirepass is the password of the default user, which has to log in before anything else
       Given a cluster of 1 primary
       And "PING" sent to node A gives simple "PONG"

@@ -294,7 +294,7 @@ Feature: What a node remembers after a restart
       And node B is restarted
       Then CLUSTER SLOTS on node B gives node A the endpoint bulk "127.0.0.9"
 
-    @id:setup/nodesconf/22 @must @since:7.2 @needs:kill @needs:restart @needs:nodes-conf-edit
+    @id:setup/nodesconf/22 @must @since:7.2 @needs:kill @needs:restart @needs:nodes-conf-edit @needs:no-tls
     Scenario: If a line of nodes.conf has tcp-port, the port in its address is the one for TLS
       Given a cluster of 2 primaries
       When nodes A, B are killed together

@@ -32,6 +32,8 @@ var abilityMeanings = map[string]string{
 	"kill":             "nodes can be killed",
 	"log":              "the logs of nodes can be read",
 	"no-modules":       "no module is loaded, since one can turn features of the server off",
+	"no-password":      "clients need no password, since the scenario sets one, or sees every request",
+	"no-tls":           "clients need no TLS, since the scenario is about the plain port or a connection's first bytes",
 	"nodes-conf":       "the server writes nodes.conf in Redis's format, and it can be read",
 	"nodes-conf-edit":  "nodes.conf can be replaced while its node is down",
 	"outsider":         "nodes can exchange data with a server outside the cluster",
