@@ -73,7 +73,7 @@ func wayOf(d catalogue.Difference) string {
 	case d.Otherwise:
 		return "Differs"
 	case d.Fault != "":
-		return "Known fault, " + d.Fault
+		return "Known bug, " + d.Fault
 	}
 	return "Worded otherwise"
 }

@@ -18,7 +18,7 @@ import (
 // formatter.go), the World its checks. Nothing passes by default: a scenario without an entry is not run, and one
 // without a check is a harness error.
 type ledger struct {
-	profile      *catalogue.Profile // has known faults to excuse; nil: none
+	profile      *catalogue.Profile // has known bugs to excuse; nil: none
 	target       string
 	judgesClient bool // and not the target
 	order        catalogue.Catalogue

@@ -227,7 +227,7 @@ func TestCatalogueLaterServers(t *testing.T) {
 	}
 }
 
-// TestProfileExcusesFaults expects a deviation with its reason for a known fault, and for nothing else.
+// TestProfileExcusesFaults expects a deviation with its reason for a known bug, and for nothing else.
 func TestProfileExcusesFaults(t *testing.T) {
 	p := &catalogue.Profile{Name: "late",
 		Differs: []catalogue.Difference{{IDs: []string{"a/b/1"}, Because: "it loses keys", Source: "link",

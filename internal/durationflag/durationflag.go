@@ -22,6 +22,9 @@ func Widen(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Value.Type() == "duration" || f.Name == nodeTimeout {
 			f.Value = either{f.Value, f.Name}
+			if f.DefValue == "0s" { // the help leaves out only this zero for a value that it does not know
+				f.DefValue = "0"
+			}
 		}
 	})
 	for _, below := range cmd.Commands() {

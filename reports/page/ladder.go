@@ -32,7 +32,7 @@ type rungRow struct {
 type rungCell struct {
 	State       string
 	Passed, Ran int
-	Faults      int // known faults of the release, which do not hold it up
+	Faults      int // known bugs of the release, which do not hold it up
 	Percent     int
 	unseen      int
 }

@@ -29,7 +29,7 @@ func against(verdicts ...result.Verdict) *runView {
 	return newRunPage(r, nil)
 }
 
-// TestDifferences: real servers are right except for their known faults, and the reference may be wrong.
+// TestDifferences: real servers are right except for their known bugs, and the reference may be wrong.
 func TestDifferences(t *testing.T) {
 	for _, test := range []struct {
 		verdicts []result.Verdict

@@ -49,7 +49,7 @@ type Climb struct {
 	// Passed, Cases and Unseen count the must-cases of Next: those that passed, those that ran or need a missing
 	// command, and those that could not run.
 	Passed, Cases, Unseen int
-	// Faults counts those of Passed that only fail because of a known fault of the server's release.
+	// Faults counts those of Passed that only fail because of a known bug of the server's release.
 	Faults int
 	// NotRun counts those of Unseen that the run did not get to.
 	NotRun int

@@ -11,7 +11,7 @@ import (
 // transcriptLines is how many of the last requests are shown for a failure.
 const transcriptLines = 4
 
-// maxFaultRunes keeps a known fault on one line.
+// maxFaultRunes keeps a known bug on one line.
 const maxFaultRunes = 80
 
 // LadderText describes a target's position on the ladder, what to build next, and the traffic of the first failure.
@@ -62,11 +62,11 @@ func (r *Report) LadderText(target string) string {
 	return b.String()
 }
 
-// knownFaultsText has a line for each known fault of the release on a rung.
+// knownFaultsText has a line for each known bug of the release on a rung.
 func (r *Report) knownFaultsText(rung Rung, results map[string]*Result) (lines string) {
 	for _, c := range r.Cases {
 		if x := results[c.ID]; c.Phase == rung.Number && x != nil && x.IsKnownFault() {
-			lines += fmt.Sprintf("         known fault in %s: %s\n", c.ID, text.OneLine(x.Declared.Reason, maxFaultRunes))
+			lines += fmt.Sprintf("         known bug in %s: %s\n", c.ID, text.OneLine(x.Declared.Reason, maxFaultRunes))
 		}
 	}
 	return lines

@@ -58,7 +58,7 @@ func (r *Report) hasWhole(suite string) bool {
 	return size > 0 && selected >= size
 }
 
-// hasPassed reports whether a target has passed all of a suite, apart from known faults of its release.
+// hasPassed reports whether a target has passed all of a suite, apart from known bugs of its release.
 func (r *Report) hasPassed(target, suite string) bool {
 	c := r.InSuite(target, suite)
 	return r.hasWhole(suite) && c.Passed > 0 && c.First == nil && c.Unseen == 0
@@ -111,11 +111,11 @@ func (r *Report) SuiteWords(target string) string {
 	return strings.Join(parts, ", ")
 }
 
-// Count is "12 of 14", followed by the number of known faults.
+// Count is "12 of 14", followed by the number of known bugs.
 func (c Climb) Count() string {
 	count := fmt.Sprintf("%d of %d", c.Passed-c.Faults, c.Cases+c.Unseen)
 	if c.Faults > 0 {
-		count += fmt.Sprintf(" (%s)", text.Plural(c.Faults, "known fault"))
+		count += fmt.Sprintf(" (%s)", text.Plural(c.Faults, "known bug"))
 	}
 	return count
 }

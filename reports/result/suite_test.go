@@ -33,7 +33,7 @@ func TestTheCoreLeads(t *testing.T) {
 			"core 2 of 2, commands 0 of 1"},
 		"a command fails": {coreRun(pass, pass, Result{Verdict: Fail}), 2, "acme is a correct Redis Cluster; 1 unexp",
 			"first failure: c"},
-		"a fault of the release": {coreRun(fault, pass, pass), 2, "acme is a correct", "known fault in a: a bug"},
+		"a fault of the release": {coreRun(fault, pass, pass), 2, "acme is a correct", "known bug in a: a bug"},
 		"a declared failure":     {coreRun(pass, declared, pass), 1, "acme passes 1 of 2 cases of the core", "→  2 high"},
 		"interrupted":            {coreRun(pass, Result{Verdict: NotRun}, pass), 1, "nothing failed, but", "unknown"},
 	} {

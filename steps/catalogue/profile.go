@@ -198,7 +198,7 @@ func (p *Profile) about(id string) iter.Seq[Difference] {
 	}
 }
 
-// Excuse turns a failure that is a known fault into a deviation. Reports still show it in red.
+// Excuse turns a failure that is a known bug into a deviation. Reports still show it in red.
 func (p *Profile) Excuse(x *reports.Result) {
 	if x.Verdict != reports.Fail {
 		return

@@ -4,9 +4,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/declaration"
@@ -95,6 +98,34 @@ func TestRunAfterInit(t *testing.T) {
 	for _, args := range [][]string{{"--target", server, "--declaration", SettingsFile}, nil} {
 		if code, out := execute(t, Run("test"), args...); code != reports.ExitExpected {
 			t.Errorf("%q: exit %d\n%s", args, code, out)
+		}
+	}
+}
+
+// TestInitKeepsItsSelection expects that a later run has the scenarios that init had, however they were selected.
+func TestInitKeepsItsSelection(t *testing.T) {
+	for _, selection := range [][]string{{"--level", "must"}, {"--tags", "@core"}, {"--suite", "compat"},
+		{"--rung", "2"}} {
+		t.Chdir(t.TempDir())
+		selection = append(selection, "--id", "basics/keyslot,basics/ping,redirection/moved,setup/id")
+		cases := func(cmd *cobra.Command, args ...string) (ids []string) {
+			if code, out := execute(t, cmd, append(args, "--out", "out")...); code != reports.ExitExpected {
+				t.Fatalf("%q: exit %d\n%s", args, code, out)
+			}
+			report, err := readReport("out")
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, c := range report.Cases {
+				ids = append(ids, c.ID)
+			}
+			return ids
+		}
+		selection = append(selection, "--target", "reference")
+		want := cases(Run("test"), selection...)
+		if first, later := cases(Init("test"), selection...), cases(Run("test")); !slices.Equal(first, want) ||
+			!slices.Equal(later, want) {
+			t.Errorf("%q: run has %v, init %v, and the run after it %v", selection, want, first, later)
 		}
 	}
 }

@@ -100,7 +100,7 @@ func (o *Oracle) ask(ctx context.Context, sound target.Target, features fs.FS, i
 }
 
 // failingServer returns the server without a defect on which a scenario fails, or "". Real servers that do not support
-// the scenario, or have a known fault there, are ignored.
+// the scenario, or have a known bug there, are ignored.
 func (o *Oracle) failingServer(id string) string {
 	for _, t := range o.report.Targets {
 		if t.Kind != "reference" && t.Name != o.name {

@@ -120,8 +120,8 @@ func (k *kind) isPossible(h *history, can abilities) bool {
 		(k.by == anybody || (k.by == controller) == (h.controllers > 0))
 }
 
-// failsAlways stands among the abilities for a kind that would end every history with a known fault, and hide others.
-func failsAlways(k *kind) string { return "known fault in " + k.name }
+// failsAlways stands among the abilities for a kind that would end every history with a known bug, and hide others.
+func failsAlways(k *kind) string { return "known bug in " + k.name }
 
 // Kinds returns the name of each kind of event, and what happens in it.
 func Kinds() (all [][2]string) {

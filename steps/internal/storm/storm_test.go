@@ -133,7 +133,7 @@ func TestVerdicts(t *testing.T) {
 			reports.ExitUnexpected, Confirmed},
 		"a premise fails": {&fakePlayer{fails: always("the atomic move is cancelled", false)}, reports.ExitExpected,
 			""},
-		"a known fault": {&fakePlayer{fails: once(false), expected: "no replica of a replica", known: true},
+		"a known bug": {&fakePlayer{fails: once(false), expected: "no replica of a replica", known: true},
 			reports.ExitExpected, KnownFault},
 		"the same in another server": {&fakePlayer{fails: always(recovery, false), expected: "no replica of a replica"},
 			reports.ExitUnexpected, Confirmed},

@@ -96,7 +96,7 @@ type Finding struct {
 	examined  bool
 }
 
-// Known describes a known fault.
+// Known describes a known bug.
 type Known struct {
 	Fault    string `json:"fault"`
 	Source   string `json:"source,omitempty"`
