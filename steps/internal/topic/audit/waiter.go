@@ -97,6 +97,7 @@ func (w *waiter) take() bool {
 		if w.conn != w.dismissed {
 			w.taken.unanswered++
 		}
+		w.conn = nil // after a reset, another client may have its address, and CLIENT KILL would hit that one
 	case code == "NOGROUP":
 		w.do(w.key.name, []string{"XGROUP", "CREATE", w.key.name, group, "0", "MKSTREAM"})
 	case code == "UNBLOCKED":
