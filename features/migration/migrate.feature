@@ -216,6 +216,19 @@ Feature: MIGRATE
         | MIGRATE <B.ip> <B.port> hello 0 5000 | simple "NOKEY" |
         | DEBUG SET-ACTIVE-EXPIRE 1            | simple "OK"    |
 
+    @id:migration/migrate/23 @must @cmd:migrate @cmd:cluster-getkeysinslot
+    Scenario: A key that MIGRATE has found expired is not listed again
+      Tools list the keys of a slot and migrate them until there are none.
+
+      When a client sends to node A:
+        | command                              | reply          |
+        | DEBUG SET-ACTIVE-EXPIRE 0            | simple "OK"    |
+        | SET hello x PX 1                     | simple "OK"    |
+        | DEBUG SLEEP 0.02                     | simple "OK"    |
+        | MIGRATE <B.ip> <B.port> hello 0 5000 | simple "NOKEY" |
+        | CLUSTER GETKEYSINSLOT 866 10         | array of 0     |
+        | DEBUG SET-ACTIVE-EXPIRE 1            | simple "OK"    |
+
     @id:migration/migrate/7 @must @core @cmd:migrate
     Scenario: MIGRATE replaces an existing key at the target only with REPLACE
       Given key "hello" holds "world"

@@ -2,8 +2,8 @@ package datatype_test
 
 import (
 	"bytes"
-	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -25,8 +25,8 @@ func TestRandomObjectsAsRedis(t *testing.T) {
 		if bytes.Equal(ours, theirs) {
 			continue
 		}
-		if fmt.Sprint(redistest.SortedLines(ours)) != fmt.Sprint(redistest.SortedLines(theirs)) || request[0][0] == 'Z' ||
-			request[0][0] == 'L' {
+		isOrdered := request[0][0] == 'Z' || request[0][0] == 'L'
+		if isOrdered || !slices.Equal(redistest.SortedLines(ours), redistest.SortedLines(theirs)) {
 			t.Fatalf("seed %d, request %d: %q\n here  %.300q\n redis %.300q", seed, n, request, ours, theirs)
 		}
 	}

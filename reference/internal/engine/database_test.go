@@ -61,7 +61,8 @@ func TestRandomDatabases(t *testing.T) {
 			t.Fatalf("%s\n here  %q\n redis %q", strings.Join(history[max(len(history)-40, 0):], "\n"), got, want)
 		}
 	}
-	if got, want := b.do(b.client(), "DEBUG", "DIGEST"), redistest.Connect(t, redis).Do("DEBUG", "DIGEST"); got != string(want) {
+	got, want := b.do(b.client(), "DEBUG", "DIGEST"), redistest.Connect(t, redis).Do("DEBUG", "DIGEST")
+	if got != string(want) {
 		t.Errorf("the data differ: %s here, %s", got, want)
 	}
 	if keyspace := redis.Must("INFO keyspace"); !strings.Contains(keyspace, "db") {

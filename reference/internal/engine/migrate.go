@@ -56,7 +56,9 @@ func (c coreCall) migrate() {
 	}
 	job.TimeoutMillis = clock.Millis(min(timeout, math.MaxInt32))
 	job.DB = int(db)
-	if !slices.ContainsFunc(names, func(key []byte) bool { return c.exists(c.SlotOfKey(key), key) }) {
+	// An expired key is deleted now: whoever empties the slot would list it again and again.
+	exists := func(key []byte) bool { return c.lookup(c.SlotOfKey(key), key, new(keyspace.Value), false, false) }
+	if !slices.ContainsFunc(names, exists) {
 		c.stats.misses += len(names)
 		c.Reply.Simple("NOKEY")
 		return
