@@ -38,7 +38,7 @@ func (w *World) ClusterClient() (*workload.ClusterClient, error) {
 
 // ClusterClientAsking returns a client with the slot map that one node gives in CLUSTER SLOTS.
 func (w *World) ClusterClientAsking(m *cluster.Member) (*workload.ClusterClient, error) {
-	c := workload.NewClusterClient(w.Ctx, m.Addr(), w.TraceAddr)
+	c := workload.NewClusterClient(w.Ctx, m.Addr(), w.Tracer())
 	if w.Cluster.Shared != nil { // the scenario's slots are mapped to others
 		for i, primary := range w.Cluster.Members[:w.Cluster.Shape.Primaries] {
 			slots := w.Cluster.Shape.Slots(i)
@@ -60,16 +60,21 @@ func (w *World) ClusterClientAsking(m *cluster.Member) (*workload.ClusterClient,
 	return c, nil
 }
 
-// TraceAddr records an exchange of a client that knows nodes by address.
-func (w *World) TraceAddr(addr string, e wire.Exchange) {
+// Tracer returns a function that records the exchanges of a client that knows nodes by address. It may be called in the
+// background, also while a node joins.
+func (w *World) Tracer() func(addr string, e wire.Exchange) {
+	var members []*cluster.Member
 	if w.Cluster != nil {
-		for _, m := range w.Cluster.Members {
+		members = slices.Concat(w.Cluster.Members, w.Cluster.Newcomers)
+	}
+	return func(addr string, e wire.Exchange) {
+		for _, m := range members {
 			if m.Addr() == addr {
 				addr = m.Name
 			}
 		}
+		w.Trace.Add(addr, e)
 	}
-	w.Trace.Add(addr, e)
 }
 
 // Write writes the dataset to the cluster.

@@ -90,7 +90,7 @@ func (t *topic) writesFollowingMoved(name string, count int) error {
 		return err
 	}
 	t.Data.Fill(count, func(i int) string { return fmt.Sprintf("key:%d", i) })
-	t.Writer = workload.NewClusterClient(t.Ctx, m.Addr(), t.TraceAddr)
+	t.Writer = workload.NewClusterClient(t.Ctx, m.Addr(), t.Tracer())
 	return t.writeOneByOne()
 }
 
