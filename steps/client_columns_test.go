@@ -75,7 +75,7 @@ func TestEveryErrorOfTheMinimalClientIsCaught(t *testing.T) {
 // TestShippedDrivers has a scenario for each thing that a driver does, which all versions of its library pass.
 func TestShippedDrivers(t *testing.T) {
 	ids := []string{"routing/3", "routing/5", "routing/6", "routing/8", "failover/3/2", "transaction/1", "replica/1",
-		"subscription/1", "uncertain/3/1", "closing/1", "threads/2"}
+		"subscription/3", "uncertain/3/1", "closing/1", "threads/2"}
 	for i := range ids {
 		ids[i] = "library/" + ids[i]
 	}
