@@ -86,7 +86,7 @@ Feature: Announced addresses and ports
       Then within 3 node timeouts "GET hello" sent to node B gives error "MOVED 866 127.0.0.9:<A.port>"
       And every node lists nodes A, B, C as connected
 
-    @id:endpoints/client/2 @should @needs:config @cmd:get
+    @id:endpoints/client/2 @should @needs:config @needs:no-tls @cmd:get
     Scenario: Clients get the port set with cluster-announce-client-port
       Given a cluster of 3 primaries
       When "cluster-announce-client-port" is set to "7777" on node A

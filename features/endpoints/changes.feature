@@ -16,9 +16,13 @@ Feature: Settings that change while a node runs
       And CLUSTER SHARDS on node A gives node A the port integer <unused.port>
 
       Examples:
+        | option                |
+        | port                  |
+        | cluster-announce-port |
+
+      @needs:no-tls
+      Examples:
         | option                       |
-        | port                         |
-        | cluster-announce-port        |
         | cluster-announce-client-port |
 
     @id:endpoints/own/2 @must @since:7.0 @needs:tls @needs:config @cmd:cluster-slots @cmd:cluster-shards

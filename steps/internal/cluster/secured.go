@@ -11,8 +11,7 @@ import (
 // Scenarios do not mention passwords and certificates. This file adds what a secured cluster needs.
 
 // tlsOptions maps options of the client port to those of nodes that speak only TLS.
-var tlsOptions = map[string]string{"port": "tls-port", "cluster-announce-port": "cluster-announce-tls-port",
-	"cluster-announce-client-port": "cluster-announce-client-tls-port"}
+var tlsOptions = map[string]string{"port": "tls-port", "cluster-announce-port": "cluster-announce-tls-port"}
 
 // AdaptRequest returns a scenario's request as this node needs it, with TLS options and passwords.
 func (m *Member) AdaptRequest(args []string) []string {
