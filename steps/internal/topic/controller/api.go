@@ -117,6 +117,7 @@ func (t *topic) answers(status int, text string) error {
 // operationState is the controller's response about an operation.
 type operationState struct {
 	State      string
+	Node       string
 	TotalSlots int    `json:"total_slots"`
 	SlotsMoved int    `json:"slots_moved"`
 	LastError  string `json:"last_error"`

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -47,7 +48,7 @@ func (t *topic) isConfirmed() error {
 		return t.Check("", p.State == "cancelled" || p.State == "failed" && p.LastError != "", answer,
 			"an operation that is completed, is cancelled, or says why it has failed")
 	}
-	effect, err := t.effectOf(t.request, strings.Join(p.Warnings, "\n"))
+	effect, err := t.effectOf(t.request, p)
 	if err != nil {
 		return err
 	}
@@ -58,7 +59,8 @@ func (t *topic) isConfirmed() error {
 }
 
 // effectOf returns a function that says what a node lacks of the effect of a request, or "".
-func (t *topic) effectOf(r request, warnings string) (func(*cluster.View) string, error) {
+func (t *topic) effectOf(r request, p operationState) (func(*cluster.View) string, error) {
+	warnings := strings.Join(p.Warnings, "\n")
 	var w wish
 	_ = json.Unmarshal([]byte(r.body), &w) // some requests have no body, and the controller has accepted the others
 	path, _, _ := strings.Cut(r.path, "?")
@@ -89,6 +91,7 @@ func (t *topic) effectOf(r request, warnings string) (func(*cluster.View) string
 			return unless(v.Own().ID == id || !v.Lists(id), "a node that still lists "+t.Cluster.NameOf(id))
 		}), nil
 	case verb == "failover":
+		id = cmp.Or(p.Node, id) // for a primary, the controller has chosen a replica
 		return func(v *cluster.View) string {
 			return unless(v.Own().ID != id || v.Own().SlotCount() > 0, "a node without slots")
 		}, nil
