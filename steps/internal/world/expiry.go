@@ -68,7 +68,8 @@ func findsNoKey(request []string, reply wire.Value) bool {
 // excuse returns a *verdict.Missed if a request did not find its key because it came too late, and otherwise nil. A key
 // that was missing in time is not excused later.
 func (e expiries) excuse(request []string, reply wire.Value, want string, now time.Time) error {
-	if len(request) < 2 || !findsNoKey(request, reply) || slices.Contains(keyIsGone, want) {
+	wantsKey := !slices.Contains(keyIsGone, want) && !strings.HasPrefix(strings.TrimPrefix(want, "an "), "error")
+	if len(request) < 2 || !findsNoKey(request, reply) || !wantsKey {
 		return nil
 	}
 	due, known := e[request[1]]

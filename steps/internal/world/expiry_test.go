@@ -36,3 +36,14 @@ func TestOnlyALateRequestIsExcused(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExpiredKeyExcusesNoMissingError(t *testing.T) {
+	e, began := expiries{}, time.Now()
+	e.note(strings.Fields("SET k x PX 20"), wire.Value{Kind: wire.Simple, Text: "OK"}, began)
+	for _, want := range []string{`error "ASK 1 127.0.0.1:7000"`, `an error that begins with "TRYAGAIN"`} {
+		none := wire.Value{Kind: wire.Integer, Text: "0"}
+		if err := e.excuse([]string{"EXISTS", "k"}, none, want, began.Add(time.Second)); err != nil {
+			t.Errorf("%s: %v", want, err)
+		}
+	}
+}

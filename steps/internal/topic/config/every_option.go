@@ -40,9 +40,10 @@ type givenOptions struct{ first, now map[string]string }
 var fixedOptions = strings.Fields(`
 	aclfile always-show-logo aof-rewrite-cpulist aof_rewrite_cpulist appenddirname appendfilename bgsave-cpulist
 	bgsave_cpulist bio-cpulist bio_cpulist cluster-config-file cluster-databases cluster-enabled cluster-port
-	cluster-slot-stats-enabled cluster-startup-delay daemonize databases disable-thp enable-debug-command
+	cluster-slot-stats-enabled cluster-startup-delay daemonize databases defect disable-thp enable-debug-command
 	enable-module-command enable-protected-configs hash-seed io-threads io-threads-do-reads key-memory-histograms
-	logfile mptcp pidfile rdbchecksum rdma-bind rdma-completion-vector rdma-port rdma-rx-size replicaof repl-mptcp server-cpulist server_cpulist set-proc-title slaveof socket-mark-id supervised syslog-enabled
+	logfile mptcp pidfile rdbchecksum rdma-bind rdma-completion-vector rdma-port rdma-rx-size replicaof
+	repl-mptcp server-cpulist server_cpulist set-proc-title slaveof socket-mark-id supervised syslog-enabled
 	syslog-facility syslog-ident tcp-backlog unixsocket unixsocketgroup unixsocketperm
 
 	activedefrag appendonly bind bind-source-addr dbfilename dir oom-score-adj port protected-mode requirepass
