@@ -338,20 +338,34 @@ type Pipeliner interface {
 	Pipeline(keys []string, command func(key string) []string) ([]wire.Value, error)
 }
 
+// refusals are the errors of a node that does not serve a key, which it may well have.
+var refusals = []string{"MOVED", "TRYAGAIN", "CLUSTERDOWN", "MASTERDOWN", "LOADING"}
+
+// read sends one command for each key. It fails at a refusal, which must not be taken for what a key holds.
+func read(from Pipeliner, keys []string, command func(key string) []string) ([]wire.Value, error) {
+	replies, err := from.Pipeline(keys, command)
+	if err != nil {
+		return nil, err
+	}
+	for i, reply := range replies {
+		if slices.Contains(refusals, reply.ErrorCode()) {
+			return nil, &verdict.Failure{Want: []string{"the content of " + show.Text(keys[i])}, Got: reply.String()}
+		}
+	}
+	return replies, nil
+}
+
 // ReadContents reads keys of all types. Missing keys are left out.
 func ReadContents(from Pipeliner, keys []string) (map[string]Content, error) {
-	types, err := from.Pipeline(keys, func(key string) []string { return []string{"TYPE", key} })
+	types, err := read(from, keys, func(key string) []string { return []string{"TYPE", key} })
 	if err != nil {
 		return nil, err
 	}
 	found := map[string]*dataType{}
 	for i, key := range keys {
-		if types[i].ErrorCode() == "MOVED" { // a replica without READONLY, which may well have the key
-			return nil, &verdict.Failure{Want: []string{"the type of " + show.Text(key)}, Got: types[i].String()}
-		}
 		found[key] = TypeNamed(types[i].Text)
 	}
-	values, err := from.Pipeline(keys, func(key string) []string {
+	values, err := read(from, keys, func(key string) []string {
 		if found[key] == nil {
 			return []string{"TYPE", key}
 		}
@@ -360,7 +374,7 @@ func ReadContents(from Pipeliner, keys []string) (map[string]Content, error) {
 	if err != nil {
 		return nil, err
 	}
-	expires, err := from.Pipeline(keys, func(key string) []string { return []string{"PEXPIRETIME", key} })
+	expires, err := read(from, keys, func(key string) []string { return []string{"PEXPIRETIME", key} })
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package sample
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -40,6 +41,25 @@ func TestContents(t *testing.T) {
 		k := TypeNamed(c.kind)
 		if same := k.content(c.a, never).HasValueOf(k.content(c.b, never)); same != c.same {
 			t.Errorf("%s: %s and %s: the same %v, want %v", c.kind, c.a, c.b, same, c.same)
+		}
+	}
+}
+
+// refusing is a node with one string, which refuses one command.
+type refusing string
+
+func (r refusing) Pipeline(keys []string, command func(key string) []string) ([]wire.Value, error) {
+	if command(keys[0])[0] == string(r) {
+		return []wire.Value{{Kind: wire.Error, Text: "CLUSTERDOWN The cluster is down"}}, nil
+	}
+	return []wire.Value{{Kind: wire.Bulk, Text: "string"}}, nil
+}
+
+func TestRefusalIsNoContent(t *testing.T) {
+	for _, command := range []string{"TYPE", "GET", "PEXPIRETIME"} {
+		got, err := ReadContents(refusing(command), []string{"auk"})
+		if err == nil || !strings.Contains(err.Error(), "CLUSTERDOWN") {
+			t.Errorf("with %s refused: %v, %v", command, got, err)
 		}
 	}
 }
