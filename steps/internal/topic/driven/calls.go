@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/clusterspec/clusterspec/compose/gate"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/driver/protocol"
@@ -44,8 +43,6 @@ const (
 	overlapAfter = 2 * time.Second
 	// recoveredAfter is how many calls must succeed in a row. A library may take its nodes in turn.
 	recoveredAfter = 5
-	// mostRefusals is how often a call is refused if it pauses for 50 ms each time, until callLimit.
-	mostRefusals = 300
 )
 
 // request returns the request for the captures of callPattern.
@@ -98,10 +95,8 @@ func (t *topic) perform(r protocol.Request) error {
 	if err := t.await(callLimit, c.isAnswered); err != nil {
 		return err
 	}
-	// A slow machine can keep a library below the rate at which the gates see it spin.
-	refused := slices.DeleteFunc(t.exchangesSince(c.sent), func(e gate.Exchange) bool { return !e.Reply.IsError() })
-	if len(refused) >= mostRefusals && !t.maySpin {
-		return t.demand(false, fmt.Sprintf("spinning: %d refusals in one call", len(refused)), wantPauses)
+	if err := t.hasPaused(c); err != nil {
+		return err
 	}
 	t.outcome = t.describe(c)
 	return t.faultsHaveHit()

@@ -293,12 +293,3 @@ func (t *topic) driverError() error {
 	}
 	return t.process.Err()
 }
-
-const wantPauses = "pauses between attempts"
-
-func (t *topic) doesNotSpin() error {
-	if spinning := t.gates.Findings().Spinning; spinning.Count > 0 && !t.maySpin {
-		return t.demand(false, "spinning: "+spinning.First, wantPauses)
-	}
-	return nil
-}

@@ -5,6 +5,7 @@
 //	calls.go          the steps that call the library; call.go judges what it answers
 //	faults.go         what the gates do to the client
 //	wire.go           checks and measures what the client has sent
+//	pauses.go         whether it pauses between attempts
 //	subscriptions.go  shard channels, and the end of a client
 //	oddities.go       alters the topology that the client reads
 //	threads.go        calls from several threads
