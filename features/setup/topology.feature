@@ -220,10 +220,10 @@ Feature: Cluster information
       When node C is paused
       And a client sends to node A:
         | command | reply |
-        | EVAL "for i = 1, 30 do redis.call('PUBLISH', 'news', string.rep('x', 1000000)) end return 30" 0 | integer 30 |
+        | EVAL "return redis.call('PUBLISH', 'news', string.rep('x', 30000000))" 0 | integer 0 |
       Then within 2 node timeouts CLUSTER INFO on node A says:
         | field                                     | value       |
-        | total_cluster_links_buffer_limit_exceeded | from 1 to 9 |
+        | total_cluster_links_buffer_limit_exceeded | from 1 to 2 |
 
     @id:setup/shard-id/5 @must @since:7.2 @needs:puppet @cmd:cluster-shards
     Scenario: A new shard id of a primary reaches the replica of its replica
