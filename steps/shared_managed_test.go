@@ -50,7 +50,8 @@ func TestManagedServices(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+			ctx := t.Context()
+			forming, cancel := context.WithTimeout(ctx, time.Minute)
 			defer cancel()
 			const primaries = 3
 			started, err := server.Start(ctx, target.Topology{Nodes: primaries})
@@ -76,7 +77,7 @@ func TestManagedServices(t *testing.T) {
 			for _, n := range nodes {
 				for said := ""; !strings.Contains(said, "state:ok") ||
 					!strings.Contains(said, "cluster_size:3"); time.Sleep(50 * time.Millisecond) {
-					reply, err := target.Ask(ctx, n.Addr(), "CLUSTER", "INFO")
+					reply, err := target.Ask(forming, n.Addr(), "CLUSTER", "INFO")
 					if err != nil {
 						t.Fatal(err)
 					}

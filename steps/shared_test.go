@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"context"
 	"crypto/sha256"
 	"fmt"
 	"net"
@@ -30,8 +29,7 @@ func TestSharedCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
+	ctx := t.Context()
 	const primaries = 5
 	c, err := server.Start(ctx,
 		target.Topology{Nodes: 2*primaries - 1,
@@ -60,9 +58,10 @@ func TestSharedCluster(t *testing.T) {
 	}
 	await := func(what string, holds func(target.Node) bool) {
 		t.Helper()
+		began := time.Now()
 		for slices.ContainsFunc(nodes, func(n target.Node) bool { return !holds(n) }) {
 			time.Sleep(50 * time.Millisecond)
-			if ctx.Err() != nil {
+			if time.Since(began) > time.Minute {
 				t.Fatal(what)
 			}
 		}
@@ -81,13 +80,14 @@ func TestSharedCluster(t *testing.T) {
 	})
 
 	theirs := workload.NewClusterClient(ctx, nodes[0].Addr(), nil)
-	write := func() {
+	write := func() bool {
 		for i := range 3000 {
 			if err := theirs.Set(fmt.Sprintf("user:%d", i), "v"+strconv.Itoa(i)); err != nil {
 				t.Error(err)
-				return
+				return false
 			}
 		}
+		return true
 	}
 	write()
 	digest := func() string {
@@ -117,12 +117,11 @@ func TestSharedCluster(t *testing.T) {
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for {
+		for write() {
 			select {
 			case <-stop:
 				return
 			default:
-				write()
 			}
 		}
 	}()
