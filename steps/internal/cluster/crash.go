@@ -28,6 +28,8 @@ var (
 	// redisStack matches the lines after which they print a stack. Of several threads, a star marks the crashed one.
 	redisStack = []*regexp.Regexp{regexp.MustCompile(`^\d+ .* \*$`), regexp.MustCompile(`^Backtrace:`),
 		regexp.MustCompile(`- STACK TRACE -`)}
+	// redisStart matches a line that they log while they start, before they have a role.
+	redisStart = regexp.MustCompile(`^\d+:C .*(WARNING|is starting)`)
 )
 
 func reportsCrash(line string) bool {
@@ -43,6 +45,9 @@ func CrashIn(log string) *Crash {
 		return nil
 	}
 	lines = lines[first:]
+	if i := slices.IndexFunc(lines, redisStart.MatchString); i > 0 { // a report may break off
+		lines = lines[:i]
+	}
 	crash := &Crash{Cause: strings.TrimSpace(lines[0])}
 	if i := slices.IndexFunc(lines, redisCause.MatchString); i >= 0 {
 		crash.Cause = cmp.Or(redisCause.FindStringSubmatch(lines[i])[1:]...)

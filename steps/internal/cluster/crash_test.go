@@ -35,6 +35,8 @@ func TestCrashesAreFoundInLogs(t *testing.T) {
 			[]string{"server(check+0x2)", "server(main+0x3)"}},
 		"REDIS BUG REPORT\n1:M # Redis 7 crashed by signal: 11\nEIP:\nf\n\nBacktrace:\ng\n": {"crashed by signal: 11",
 			[]string{"g"}},
+		"1:S # crashed by signal: 11\n- STACK TRACE -\nf\n2:C # WARNING: x\n2:C * Redis is starting\n": {
+			"crashed by signal: 11", []string{"f"}},
 	} {
 		if got := CrashIn(log); !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %q, want %q", log, got, want)
