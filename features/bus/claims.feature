@@ -79,6 +79,19 @@ Feature: Claims
       When puppet Y claims slot 0 with config epoch 50
       Then within 1 node timeout every node has sent puppet Y an update: node X owns slot 0 with config epoch 99
 
+    @id:bus/claims/34 @must @needs:puppet
+    Scenario: A late frame from before a primary got a slot does not give that slot up
+      Frames on the two links between two nodes can overtake each other. A replica that is told of its primary's
+      epoch without the slot does not take that slot over.
+      Given a cluster of 3 primaries
+      And a puppet X joins
+      And a puppet Y joins
+      And puppet X claims slots 0-1 with config epoch 99
+      And within 1 node timeout every node names X as the owner of slot 1
+      When puppet X claims slot 0 with config epoch 98
+      And puppet Y claims slot 0 with config epoch 50
+      Then within 1 node timeout every node has sent puppet Y an update: node X owns slots 0-1 with config epoch 99
+
     @id:bus/claims/29 @must @core @needs:puppet
     Scenario: A claim that is outdated for its last slot only is answered with an UPDATE
       Given a cluster of 3 primaries

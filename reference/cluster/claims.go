@@ -104,10 +104,12 @@ func (m protocol) adoptClaims(p *Peer, epoch uint64, claimed *slot.Set) {
 		m.wantState = true
 	}
 	// Slots that p no longer claims stay bound to it, because an unneeded redirect is better than a cluster that is
-	// down. Any node may claim them.
-	given := *p.Slots
-	given.Subtract(claimed)
-	m.notClaiming.Union(&given)
+	// down. Any node may claim them. A late frame gives nothing up: it lacks the slots that p has got since.
+	if epoch >= p.ConfigEpoch {
+		given := *p.Slots
+		given.Subtract(claimed)
+		m.notClaiming.Union(&given)
+	}
 	m.concludeClaims(p, ours, taken == claimed.Len(), taken, &stray)
 }
 
