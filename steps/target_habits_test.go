@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/features"
@@ -65,7 +64,7 @@ func TestCompatIsTrueToServersOfOtherHabits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			report, err := Run(t.Context(), Options{Targets: []target.Target{target.Adapted(test.server, test.server)},
-				Features: features.FS, Part: reports.SuiteCompat, NodeTimeout: 200 * time.Millisecond, Parallel: 2,
+				Features: features.FS, Part: reports.SuiteCompat, Parallel: 2,
 				IDs: []string{"basics", "distribution", "multikey", "pubsub", "redirection", "setup", "clients/moved",
 					"clients/promoted", "clients/joined", "clients/restarted"}})
 			if err != nil || !report.Targets[0].Joined {
