@@ -152,7 +152,7 @@
       because: Before 7.0 CONFIG SET accepted only one option, but a certificate and its key have to change together
       source: https://github.com/redis/redis/pull/9748
       absent: true
-    - ids: [secure/ports/1, secure/ports/2]
+    - ids: [secure/ports/1, secure/ports/2, redirection/waiting/8]
       because: After CONFIG SET has changed a port, the node's own line in CLUSTER NODES still shows the previous one
       source: https://github.com/redis/redis/pull/10745
       fault: Redis 6.2 shows its previous port after CONFIG SET
@@ -238,6 +238,23 @@
       because: The others learn that a node has become a replica only from its next ping or pong
       source: https://github.com/valkey-io/valkey/pull/1295
       fault: Redis before 8.6 and Valkey before 8.1 do not announce that a node follows another primary
+    - ids: [migration/setslot/18]
+      because: SETSLOT accepts a replica as the source of an import
+      source: https://github.com/redis/redis/pull/10277
+      fault: Redis before 7.0 opens a slot for an import from a replica
+    - ids: [migration/ask/9]
+      because: The search for the keys of an open slot is counted like that of the command
+      source: https://github.com/redis/redis/pull/9572
+      fault: Redis before 7.0 counts each hit in an open slot twice
+    - ids: [pubsub/connections/1]
+      because: The id 0 stands for any client
+      source: https://github.com/redis/redis/pull/9853
+      fault: In Redis before 7.0, CLIENT KILL ID 0 closes all connections
+    - ids: [multikey/values/5]
+      because: Before 7.0 units of distance had to be in lower case
+      source: https://github.com/redis/redis/pull/9656
+      instead:
+        bulk "166.2742": error "ERR unsupported unit provided. please use m, km, ft, mi"
 - profile: redis-6.0
   server: redis
   version: "6.0"
@@ -340,6 +357,13 @@
     - *usurped
     - *colliding
     - *unannounced
+    - &disowned
+      ids: [bus/claims/34, failure/outdated/1/2]
+      because: >-
+        A late frame from before a primary got a slot counts as giving it up. If the primary fails before its next
+        frame, its replica can be told the slots without this one, and nobody takes it over
+      source: https://github.com/redis/redis/pull/12344
+      fault: In Redis since 7.0.13, and Valkey, a slot can stay with a primary that failed just after it had got it
 - profile: redis-7.2
   server: redis
   version: "7.2"
@@ -382,8 +406,8 @@
       because: If two other nodes are replicas of each other, a node follows the chain of primaries in an endless loop
       source: https://github.com/valkey-io/valkey/pull/651
       fault: Redis 7.2 hangs when two other nodes are replicas of each other
-    - ids: [migration/blocked/11]
-      because: MIGRATE of a stream on which a member of a consumer group is blocked makes an assertion fail
+    - ids: [migration/blocked/11, redirection/waiting/7]
+      because: An assertion fails when a member of a consumer group is blocked on a stream that goes away with its slot
       source: https://github.com/redis/redis/pull/13311
       fault: Redis 7.2.0 to 7.2.6 crash when a stream migrates on which a consumer group is blocked
     - &unsharded
@@ -432,6 +456,17 @@
       because: Every ping has the shard id as an extension, whoever gets it
       source: https://github.com/redis/redis/pull/13465
       fault: Redis 7.2 and 7.4.0 send frames that Redis 6 drops
+    - *disowned
+    - &endless
+      ids: [redirection/conditions/5]
+      because: A blocking command that was postponed by CLIENT PAUSE loses its timeout
+      source: https://github.com/redis/redis/pull/14165
+      fault: In Redis 7.2.5 to 8.0, and Valkey before 8.0.5, a blocking command that was paused never times out
+    - &emptied
+      ids: [setup/shards/7]
+      because: CLUSTER SHARDS takes the slots from the first node of a shard, which can be its failed primary
+      source: https://github.com/redis/redis/pull/13422
+      fault: Redis 7.2 and 7.4, and Valkey before 7.2.6, show a shard without slots after a failover
 - profile: redis-7.4
   server: redis
   version: "7.4"
@@ -485,7 +520,7 @@
       ids: [bus/successors/7]
       because: A frame from the time before a replica took over leaves its slots alone, but makes it a replica again
       source: https://github.com/valkey-io/valkey/pull/1777
-      fault: Redis, and early releases of Valkey 8.0, can list a replica with slots when a frame is late
+      fault: Redis and Valkey 8.0 can list a replica with slots when a frame is late
     - *dismissed
     - *unsaved
     - *unwritten
@@ -498,6 +533,14 @@
     - *colliding
     - *unannounced
     - *extended
+    - *disowned
+    - *endless
+    - *emptied
+    - &persisted
+      ids: [distribution/everywrite/6, distribution/everywrite/9, distribution/everywrite/11, distribution/everywrite/15]
+      because: HINCRBYFLOAT is replicated as HSET, which removes the time to live of the field
+      source: https://github.com/redis/redis/pull/14224
+      fault: In Redis 7.4 and 8.0, a field does not expire after HINCRBYFLOAT on replicas, or after a restart
 - profile: redis-8.x
   server: redis
   version: "8.0"
@@ -544,6 +587,9 @@
     - *usurped
     - *colliding
     - *unannounced
+    - *disowned
+    - *endless
+    - *persisted
 - profile: redis-8.4
   server: redis
   version: "8.4"
@@ -611,6 +657,7 @@
     - *usurped
     - *colliding
     - *unannounced
+    - *disowned
 - profile: valkey-7.2
   server: valkey
   version: "7.2"
@@ -646,6 +693,14 @@
     - *usurped
     - *colliding
     - *unannounced
+    - *disowned
+    - *endless
+    - *emptied
+    - &stripped
+      ids: [bus/failing/23/2]
+      because: Only the gossip of a primary with slots removes its failure report
+      source: https://github.com/valkey-io/valkey/pull/1184
+      fault: Valkey 7.2 and 8.0 count the failure report of a primary that has lost its slots until it expires
 - profile: valkey-8
   server: valkey
   version: "8.0"
@@ -716,10 +771,21 @@
     - *usurped
     - *colliding
     - *unannounced
-    - ids: [bus/failing/23/2]
-      because: Only the gossip of a primary with slots removes its failure report
-      source: https://github.com/valkey-io/valkey/pull/1184
-      fault: Valkey 8.0 counts the failure report of a primary that has lost its slots until it expires
+    - *stripped
+    - *disowned
+    - *endless
+    - &offline
+      ids: [migration/closed/6]
+      because: A primary replicates SETSLOT only if one of its replicas is online, and a snapshot has the open slots
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Valkey 8.0 to 9.1, a slot that is closed during a full synchronization stays open on the replica
+    - &between
+      ids: [migration/closed/5]
+      because: >-
+        A primary replicates SETSLOT before it carries it out. A snapshot that begins in between has the open slot, and
+        the stream after it lacks the command
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
+      fault: In Valkey 8.0 to 9.1, a replica that synchronizes during SETSLOT keeps the slot open
 - profile: valkey-8.1
   server: valkey
   version: "8.1"
@@ -771,6 +837,14 @@
     - *unwritten
     - *oldshard
     - *colliding
+    - *disowned
+    - *offline
+    - *between
+    - ids: [bus/successors/7]
+      because: A late frame is recognized by the config epoch of the primary that it names, not by that of its sender
+      source: https://github.com/valkey-io/valkey/pull/2811
+      fault: Valkey before 9.1 can take a new primary for a replica when a frame is late
+      until: "9.1"
 - profile: valkey-9
   server: valkey
   version: "9.0"
@@ -845,6 +919,17 @@
       because: While a slot is copied, the threads that write to clients mix up the changes that are sent to the target
       source: https://github.com/valkey-io/valkey/issues/4545
       fault: Valkey 9.0 and 9.1 with several threads fail to move slots that clients write to in pipelines
+    - ids: [atomic/replicas/5]
+      because: >-
+        The target passes the SELECT of the source on to its replicas, and still assumes that they have the database of
+        its own last write selected
+      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/networking.c
+      fault: In Valkey 9.0 and 9.1, the replicas of the target of an atomic migration put its writes into the wrong database
+    - ids: [distribution/values/7]
+      because: HPERSIST begins its array before it has checked the type of the key
+      source: https://github.com/valkey-io/valkey/pull/3516
+      fault: Valkey 9.0 answers HPERSIST for a key of another type with an error inside an array
+      until: "9.1"
 - profile: valkey-9.1
   server: valkey
   version: "9.1"
@@ -853,26 +938,10 @@
   checked: valkey-server 9.1.0
   after: valkey-9
   differs:
-    - ids: [atomic/replicas/5]
-      because: >-
-        The target passes the SELECT of the source on to its replicas, and still assumes that they have the database of
-        its own last write selected
-      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/networking.c
-      fault: In Valkey 9.1, the replicas of the target of an atomic migration put its writes into the wrong database
     - ids: [failure/channels/1]
       because: The replica does not name its version on the second connection, so its primary writes the format of 7.2
       source: https://github.com/valkey-io/valkey/blob/9.1.0/src/replication.c
       fault: In Valkey 9.1, dual-channel replication never succeeds if a field of a hash has a time to live
-    - ids: [migration/closed/6]
-      because: A primary replicates SETSLOT only if one of its replicas is online, and a snapshot has the open slots
-      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
-      fault: In Valkey 9.1, a slot that is closed during a full synchronization stays open on the replica
-    - ids: [migration/closed/5]
-      because: >-
-        A primary replicates SETSLOT before it carries it out. A snapshot that begins in between has the open slot, and
-        the stream after it lacks the command
-      source: https://github.com/valkey-io/valkey/blob/9.1.0/src/cluster_legacy.c
-      fault: In Valkey 9.1, a replica that synchronizes during SETSLOT keeps the slot open
 - profile: keydb-6.3
   server: keydb
   version: "6.3"

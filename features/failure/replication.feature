@@ -436,19 +436,18 @@ Feature: The link between a replica and its primary
       And a client sends "CLUSTER REPLICATE <A.id>" to node C
       Then within 15 node timeouts the key counts of nodes B, C are 5
 
-    @id:failure/link/29 @must @since:7.2 @needs:config @needs:proxy @cmd:info
+    @id:failure/link/29 @must @needs:config @needs:proxy @cmd:info
     Scenario: A primary closes the link of a replica that has not read more than its output buffer limit
       Given a cluster of 1 primary with 1 replica each
       And every replica is in sync
       And "client-output-buffer-limit" is set to "replica 3000000 0 0" on node A
-      And "CONFIG RESETSTAT" sent to node A gives simple "OK"
       When replication between node A and node A1 is stalled
       And a client sends to node A:
         | command                                                                                  | reply |
         | EVAL "for i = 1, 30 do redis.call('SET', KEYS[1], string.rep('x', 1000000)) end" 1 hello | null  |
-      Then within 3 node timeouts INFO stats on node A says:
-        | field                                 | value       |
-        | client_output_buffer_limit_disconnections | from 1 to 9 |
+      Then within 3 node timeouts INFO replication on node A says:
+        | field            | value |
+        | connected_slaves | 0     |
 
     @id:failure/link/30 @must @core @since:7.0 @needs:config @cmd:config-set
     Scenario: A primary keeps the data in its backlog when repl-backlog-size changes
