@@ -115,7 +115,7 @@ Feature: Host names
       Then within 3 node timeouts nodes.conf of every node gives node A the nodename bulk "rack-3"
       And CLUSTER NODES on every node gives node A no hostname
 
-    @id:endpoints/zone/1 @should @needs:config @needs:nodes-conf @needs:kill @needs:restart @needs:no-tls
+    @id:endpoints/zone/1 @should @since:7.0 @needs:config @needs:nodes-conf @needs:kill @needs:restart @needs:no-tls
     Scenario: Every node saves the client port and the zone that a node announces
       Given a cluster of 3 primaries
       And "cluster-announce-client-port" is set to "7777" on node A

@@ -165,8 +165,8 @@ Feature: Resetting nodes, and setting epochs by hand
     Scenario: A primary with keys refuses CLUSTER RESET even if it has no slots
       Given a node that serves every slot
       And key "hello" holds "world"
+      And every node is told to delete slots 0-16383
       When a client sends to node A:
-        | command                       | reply                                                                       |
-        | CLUSTER DELSLOTSRANGE 0 16383 | simple "OK"                                                                 |
-        | CLUSTER RESET                 | error "ERR CLUSTER RESET can't be called with master nodes containing keys" |
-        | DBSIZE                        | integer 1                                                                   |
+        | command       | reply                                                                       |
+        | CLUSTER RESET | error "ERR CLUSTER RESET can't be called with master nodes containing keys" |
+        | DBSIZE        | integer 1                                                                   |
