@@ -537,7 +537,8 @@
     - *endless
     - *emptied
     - &persisted
-      ids: [distribution/everywrite/6, distribution/everywrite/9, distribution/everywrite/11, distribution/everywrite/15]
+      ids: [distribution/everywrite/6, distribution/everywrite/9, distribution/everywrite/11, distribution/everywrite/15,
+        interop/everywrite/1]
       because: HINCRBYFLOAT is replicated as HSET, which removes the time to live of the field
       source: https://github.com/redis/redis/pull/14224
       fault: In Redis 7.4 and 8.0, a field does not expire after HINCRBYFLOAT on replicas, or after a restart
