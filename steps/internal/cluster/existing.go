@@ -113,6 +113,7 @@ func reset(ctx context.Context, started target.Cluster, nodeTimeout time.Duratio
 			if err := m.ExpectOK(ctx, "CLUSTER", "RESET", "HARD"); err != nil {
 				return err
 			}
+			_, _ = m.Ask(ctx, "FUNCTION", "FLUSH") // a server without the command has no functions
 		}
 	}
 	return nil

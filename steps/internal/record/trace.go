@@ -2,6 +2,7 @@ package record
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
@@ -21,6 +22,7 @@ type Trace struct {
 	first   []tracedExchange
 	last    []tracedExchange
 	dropped int
+	lasting atomic.Bool
 	polled  map[string]string // while a step polls: the last reply to each request
 	All     func(node string, e wire.Exchange)
 
@@ -53,6 +55,9 @@ const pushMarker = "(unasked)"
 func (t *Trace) Add(node string, e wire.Exchange) {
 	if t.All != nil {
 		t.All(node, e)
+	}
+	if mayLast(e) {
+		t.lasting.Store(true)
 	}
 	t.keep(tracedExchange{e, node, false})
 }

@@ -14,11 +14,16 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
+// giveBackCluster returns the cluster to the pool, which reuses it only if the scenario has left no trace on it.
+func (w *World) giveBackCluster() {
+	w.Pool.GiveBack(w.Cluster, w.Reusable && !w.Trace.HasLastingChange(), w.Scenario)
+}
+
 // TakeCluster gives the scenario a healthy cluster of the shape.
 func (w *World) TakeCluster(s catalogue.Shape) (err error) {
 	s.Demands = w.Scenario.Shape.Demands
 	if w.Cluster != nil { // from the background of the feature
-		w.Pool.GiveBack(w.Cluster, w.Reusable, w.Scenario)
+		w.giveBackCluster()
 	}
 	if w.Shares {
 		return w.shareCluster(s)

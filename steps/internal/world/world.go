@@ -152,7 +152,7 @@ func (w *World) Close() {
 	for _, undo := range w.restorers {
 		undo()
 	}
-	w.Pool.GiveBack(w.Cluster, w.Reusable, w.Scenario)
+	w.giveBackCluster()
 }
 
 // Random returns a random generator that depends only on the seed and the scenario.
