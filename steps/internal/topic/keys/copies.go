@@ -46,11 +46,24 @@ func (t *topic) holdings(m *cluster.Member) (keys []wire.Value, primary string) 
 	return reply.Items, v.Own().PrimaryID
 }
 
+// isReplacedByStranger reports whether a node with another id answers at the address of this one.
+func (t *topic) isReplacedByStranger(id string) bool {
+	m := t.Cluster.Member(t.Cluster.NameOf(id))
+	if m == nil || m.Down {
+		return false
+	}
+	answers, err := m.AskText(t.Ctx, "CLUSTER", "MYID")
+	return err == nil && answers != id
+}
+
 func (t *topic) noteCopies(first, last int) error {
 	t.noted = copies{keys: map[string]bool{}, holders: map[string][]string{}, primaries: map[string]string{}}
 	err := t.Each("every running node", func(m *cluster.Member) error {
 		keys, primary := t.holdings(m)
 		t.noted.primaries[m.Name] = primary
+		if t.isReplacedByStranger(primary) {
+			return nil // the replica drops its keys as soon as the stranger sends a snapshot, whatever anyone does
+		}
 		for _, key := range keys {
 			if slot := wire.SlotOf(key.Text); first <= slot && slot <= last {
 				t.noted.keys[key.Text] = true
