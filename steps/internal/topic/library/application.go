@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
@@ -152,7 +153,12 @@ func (a *application) notOfCluster(err error) error {
 
 // do calls the library. Once it has started, its errors count as failures of the cluster.
 func (a *application) do(verb string, words ...string) ([]string, error) {
-	ctx, cancel := context.WithTimeout(a.t.Ctx, cluster.ClientLimit)
+	return a.doUntil(a.t.Ctx, verb, words...)
+}
+
+// doUntil is do for a call that is given up when the context ends.
+func (a *application) doUntil(ctx context.Context, verb string, words ...string) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, cluster.ClientLimit)
 	defer cancel()
 	values, err := a.client.Do(ctx, verb, words...)
 	if err != nil {
@@ -287,10 +293,14 @@ func (t *topic) applicationReceives() error {
 		err   error
 	}
 	received := make(chan message, 1)
-	go func() {
-		words, err := subscriber.do("receive", "news")
+	ctx, stop := context.WithCancel(t.Ctx)
+	var listening sync.WaitGroup
+	defer listening.Wait() // a client must not be closed during a call
+	defer stop()
+	listening.Go(func() {
+		words, err := subscriber.doUntil(ctx, "receive", "news")
 		received <- message{words, err}
-	}()
+	})
 	for {
 		if _, err := publisher.do("publish", "news", "hello"); err != nil {
 			return err
