@@ -21,6 +21,8 @@
   "Unsupported is what a release does not have or has decided otherwise ([versions.md](../../../docs/generated/versions.md))"
     + (if wanting("tls") > 0 then ", and \(wanting("tls")) scenarios with TLS, which these servers were built without" else "" end)
     + ".",
+  (if any($r.targets[]; .version == "255.255.255") then
+    "A development build tells no version, and gets the latest profile unless `--profile` names another." else empty end),
   "",
   "## What is red, and why",
   "",
