@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/internal/busguard"
 	"github.com/clusterspec/clusterspec/internal/shell"
 )
 
@@ -26,6 +27,7 @@ type command struct {
 	plain bool            // it had no placeholder, so {options} was added
 
 	needsWorkDir atomic.Bool // the program only starts in the harness's working directory
+	needsWaiver  atomic.Bool // the program has refused to start with an unprotected bus
 	inImage      bool        // it runs in a container, after the entry point of the image
 }
 
@@ -144,6 +146,9 @@ func (c *command) expand(n *Node, options map[string]string) []string {
 	for _, word := range c.words[1:] {
 		if word == "{options}" {
 			args = append(args, c.settings(n.dir, options)...)
+			if c.waives(options) {
+				args = append(args, "--"+busguard.Option, busguard.Off)
+			}
 			continue
 		}
 		args = append(args, replace.Replace(word))

@@ -62,8 +62,21 @@ func (n *Node) replaceFile(name string, content []byte) error {
 	return errors.Join(os.WriteFile(file, content, worldWritable), os.Chmod(file, worldWritable))
 }
 
-// prepareConfigFile creates the file for CONFIG REWRITE, or makes what that has written fit for the next start.
+// prepareConfigFile makes the node's configuration files fit for the next start.
 func (n *Node) prepareConfigFile() error {
+	if err := n.prepareWaiver(); err != nil {
+		return err
+	}
+	return n.editRewritten(func(text string) string {
+		if !n.command.inImage {
+			return text
+		}
+		return withoutModules(text, n.options[loadModule])
+	})
+}
+
+// editRewritten creates the file for CONFIG REWRITE or changes what that has written, if the program takes that file.
+func (n *Node) editRewritten(edit func(string) string) error {
 	if !n.command.rewrites() {
 		return nil
 	}
@@ -71,13 +84,25 @@ func (n *Node) prepareConfigFile() error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return n.replaceFile(target.ConfigFile, nil)
 	}
-	if err != nil || !n.command.inImage {
+	if err != nil {
 		return err
 	}
-	if kept := withoutModules(string(written), n.options[loadModule]); kept != string(written) {
-		return n.replaceFile(target.ConfigFile, []byte(kept))
+	if edited := edit(string(written)); edited != string(written) {
+		return n.replaceFile(target.ConfigFile, []byte(edited))
 	}
 	return nil
+}
+
+// editConf changes the file of {conf}, if the command has that.
+func (n *Node) editConf(edit func(string) string) error {
+	if !n.command.uses["{conf}"] {
+		return nil
+	}
+	text, err := os.ReadFile(n.confFile())
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(n.confFile(), []byte(edit(string(text))), 0o644)
 }
 
 const loadModule = "loadmodule"

@@ -186,7 +186,13 @@ func (c *Cluster) start(
 		}
 		start = func(n *Node) error { return n.startHere(ctx) }
 	}
-	if err := target.AtOnce(c.nodes, start); err != nil && !(command.isGiven() && c.startAgain(ctx)) {
+	err := target.AtOnce(c.nodes, func(n *Node) error {
+		if err := start(n); err == nil || !n.learnWaiver() {
+			return err
+		}
+		return n.startHere(ctx)
+	})
+	if err != nil && !(command.isGiven() && c.startAgain(ctx)) {
 		return err
 	}
 	return nil
@@ -242,6 +248,8 @@ type Cluster struct {
 	given bool          // the nodes were given the topology
 	disks *target.Disks // nil if the nodes have none of their own
 	once  sync.Once
+
+	waived sync.Map // the nodes whose last start had the waiver of package busguard
 }
 
 // mountDisks mounts a disk over the folder of every node.

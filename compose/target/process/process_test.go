@@ -46,7 +46,8 @@ func leftProcesses(t *testing.T, c target.Cluster) (left []string) {
 }
 
 // A server with its own command line behind a shell, like a typical start script.
-const script = `exec:sh -c "redis-server --port {port} --cluster-port {busport} --dir {dir} --cluster-enabled yes --bind 127.0.0.1 --save '' --loglevel verbose; echo over"`
+var script = `exec:sh -c "redis-server --port {port} --cluster-port {busport} --dir {dir} --cluster-enabled yes ` +
+	`--bind 127.0.0.1 --save '' --loglevel verbose ` + waiver() + `; echo over"`
 
 func TestCustomCommand(t *testing.T) {
 	needs.Program(t, "redis-server")
@@ -99,7 +100,7 @@ func TestConfFile(t *testing.T) {
 
 func TestOptionRefusedIsUnavailable(t *testing.T) {
 	needs.Program(t, "redis-server")
-	line := "redis-server --port {port} --dir {dir} --cluster-enabled yes --save ''"
+	line := "redis-server --port {port} --dir {dir} --bind 127.0.0.1 --cluster-enabled yes --save '' " + waiver()
 	server, err := New("exec:"+line, line)
 	if err != nil {
 		t.Fatal(err)
