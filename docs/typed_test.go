@@ -101,7 +101,7 @@ clusterspec-itself "$@" || test $? -le $may
 `
 
 // myServer is what the pages call my-server: a command line of its own, and a file that may name its slots.
-const myServer = `#!/bin/bash
+var myServer = `#!/bin/bash
 while [ $# -gt 0 ]; do
   case $1 in
   --port) port=$2 ;;
@@ -119,7 +119,8 @@ if [ -n "$map" ]; then
   done < $map > nodes.conf
   echo "vars currentEpoch 1 lastVoteEpoch 0" >> nodes.conf
 fi
-exec redis-server --port $port --dir "${dir:-.}" --cluster-node-timeout "${timeout:-2000}" --cluster-enabled yes --save '' "${more[@]}"
+exec redis-server --port $port --dir "${dir:-.}" --cluster-node-timeout "${timeout:-2000}" --cluster-enabled yes \
+  --bind 127.0.0.1 --save '' ` + strings.Join(needs.BusWaiver("redis-server"), " ") + ` "${more[@]}"
 `
 
 // joinScript is what the pages call join.sh: it gives the nodes their slots.

@@ -173,7 +173,8 @@ func TestFlags(t *testing.T) {
 func start(t *testing.T, a access.Access, options string) (context.Context, string) {
 	t.Helper()
 	needs.Program(t, "redis-server")
-	server, err := process.New("redis-server", "redis-server --cluster-enabled yes --save '' --dir {dir} "+options)
+	server, err := process.New("redis-server", "redis-server --cluster-enabled yes --save '' --dir {dir} "+
+		"--bind 127.0.0.1 -::1 "+strings.Join(needs.BusWaiver("redis-server"), " ")+" "+options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -98,7 +98,7 @@ func Try(t testing.TB, dir string, options ...string) (*Server, error) {
 // Restart runs a killed server again, with the same ports, options and files.
 func (s *Server) Restart() error {
 	args := append([]string{"--save", "", "--bind", "127.0.0.1", "--crash-log-enabled", "no",
-		"--crash-memcheck-enabled", "no"}, s.options...)
+		"--crash-memcheck-enabled", "no"}, slices.Concat(needs.BusWaiver("redis-server"), s.options)...)
 	if len(s.options) > 0 && !strings.HasPrefix(s.options[0], "-") {
 		args = slices.Clone(s.options) // a configuration file must come first, and has all other options
 	}

@@ -50,7 +50,8 @@ func server(options string) string {
 	return "exec:" + program + " --port {port} --bind 127.0.0.1 127.0.0.2 127.0.0.3 --cluster-enabled yes " +
 		"--cluster-node-timeout {timeout} --dir {dir} --repl-diskless-sync-delay 0 --repl-ping-replica-period 1 " +
 		// no failovers on a busy machine: each finding depends on the current primaries
-		"--cluster-allow-replica-migration no --cluster-replica-no-failover yes " + options
+		"--cluster-allow-replica-migration no --cluster-replica-no-failover yes " +
+		strings.Join(needs.BusWaiver(program), " ") + " " + options
 }
 
 const (
