@@ -16,7 +16,7 @@ x-node: &node
   image: ${REDIS_IMAGE:-redis:7.4}
   network_mode: service:net
   depends_on: [net]
-  volumes: ["./redis.conf:/etc/redis-cluster.conf:ro"]
+  volumes: ["./redis.conf:/etc/redis-cluster.conf:ro", "./redis-node.sh:/etc/redis-node.sh:ro"]
 
 x-health: &health
   interval: 1s
@@ -32,27 +32,27 @@ services:
 
   node-7000:
     <<: *node
-    command: redis-server /etc/redis-cluster.conf --port ${PORTS:-700}0
+    command: sh /etc/redis-node.sh ${PORTS:-700}0
     healthcheck: {<<: *health, test: [CMD, redis-cli, -p, "${PORTS:-700}0", ping]}
   node-7001:
     <<: *node
-    command: redis-server /etc/redis-cluster.conf --port ${PORTS:-700}1
+    command: sh /etc/redis-node.sh ${PORTS:-700}1
     healthcheck: {<<: *health, test: [CMD, redis-cli, -p, "${PORTS:-700}1", ping]}
   node-7002:
     <<: *node
-    command: redis-server /etc/redis-cluster.conf --port ${PORTS:-700}2
+    command: sh /etc/redis-node.sh ${PORTS:-700}2
     healthcheck: {<<: *health, test: [CMD, redis-cli, -p, "${PORTS:-700}2", ping]}
   node-7003:
     <<: *node
-    command: redis-server /etc/redis-cluster.conf --port ${PORTS:-700}3
+    command: sh /etc/redis-node.sh ${PORTS:-700}3
     healthcheck: {<<: *health, test: [CMD, redis-cli, -p, "${PORTS:-700}3", ping]}
   node-7004:
     <<: *node
-    command: redis-server /etc/redis-cluster.conf --port ${PORTS:-700}4
+    command: sh /etc/redis-node.sh ${PORTS:-700}4
     healthcheck: {<<: *health, test: [CMD, redis-cli, -p, "${PORTS:-700}4", ping]}
   node-7005:
     <<: *node
-    command: redis-server /etc/redis-cluster.conf --port ${PORTS:-700}5
+    command: sh /etc/redis-node.sh ${PORTS:-700}5
     healthcheck: {<<: *health, test: [CMD, redis-cli, -p, "${PORTS:-700}5", ping]}
 
   create:

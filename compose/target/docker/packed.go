@@ -102,7 +102,7 @@ func packedVersion(ctx context.Context) (string, error) {
 }
 
 // packedContext is the build context: the Dockerfile, and the programs with their libraries in rootfs/, under their
-// original paths.
+// original paths. The shell is for redis.compose.yaml.
 func packedContext(ctx context.Context) ([]byte, error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
@@ -110,7 +110,7 @@ func packedContext(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	libraries := []string{"/etc/ld.so.cache"} // tells the dynamic loader where libraries are
-	for _, program := range []string{"redis-server", "redis-cli"} {
+	for _, program := range []string{"redis-server", "redis-cli", "sh"} {
 		file, err := exec.LookPath(program)
 		if errors.Is(err, exec.ErrNotFound) && program != "redis-server" {
 			continue
