@@ -67,7 +67,8 @@ func (a Adapters) resolve() (command string, owners []string) {
 		if form.prefix != addresses {
 			started = append(started, spec)
 		}
-		if form.prefix == "exec:" || form.prefix == "docker:" && spec != PackedImage {
+		image, _, _ := strings.Cut(spec, " ")
+		if form.prefix == "exec:" || form.prefix == "docker:" && image != PackedImage {
 			owners = append(owners, spec)
 		}
 	}

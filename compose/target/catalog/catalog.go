@@ -40,7 +40,8 @@ func Forms() []Form {
 		{"exec:COMMAND", "any program; {port} {busport} {dir} {timeout} {name} {conf} {options} are filled in", "exec:",
 			parseProgram},
 		{"docker:IMAGE",
-			"any image that takes redis-server's arguments, then any NAME=VALUE; docker:packed is the local redis-server",
+			"any image that takes redis-server's arguments, then any NAME=VALUE, then any --option value; " +
+				"docker:packed is the local redis-server",
 			"docker:", parseImage},
 		{"addr:HOST:PORT,...",
 			"a running cluster; one node is enough. With TLS: addr:rediss://USER:PASSWORD@HOST:PORT",

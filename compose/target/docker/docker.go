@@ -1,6 +1,6 @@
 // Package docker runs container images as targets: `docker:redis:7.4`, `docker:valkey/valkey:8`, or `docker:packed` for
-// the redis-server of this machine in an image, which needs no registry. Environment variables may follow the name:
-// `docker:bitnami/redis ALLOW_EMPTY_PASSWORD=yes`.
+// the redis-server of this machine in an image, which needs no registry. Environment variables and then options of the
+// server may follow the name: `docker:bitnami/redis ALLOW_EMPTY_PASSWORD=yes --io-threads 4`.
 //
 // An image must run a server that takes redis-server's arguments. They replace the arguments of its CMD, and its
 // ENTRYPOINT is kept. The server's files are in a folder created for it, in the image's working directory.
@@ -40,6 +40,7 @@ type Target struct {
 	spec      string
 	image     string            // as the user wrote it
 	variables map[string]string // for the environment of its containers
+	options   map[string]string // for its servers
 	env       target.Env
 
 	mutex            sync.Mutex // guards the fields below, which are set by the first caller that needs them
@@ -52,7 +53,8 @@ type Target struct {
 	hostLimit        time.Duration // replaces hostLimit unless it is 0; for tests
 }
 
-// New makes the target of an image. The part of spec after "docker:" is its name, and any number of NAME=VALUE.
+// New makes the target of an image. The part of spec after "docker:" is its name, any number of NAME=VALUE, and any
+// number of --option value.
 func New(spec, image string, env target.Env) (*Target, error) {
 	words, err := shell.Split(image)
 	if err != nil {
@@ -61,17 +63,12 @@ func New(spec, image string, env target.Env) (*Target, error) {
 	if len(words) == 0 || words[0] == "" || strings.ContainsAny(words[0], "= \t") {
 		return nil, fmt.Errorf("%s: expected an image name, such as docker:redis:7.4 or docker:%s", spec, packedName)
 	}
-	variables := map[string]string{}
-	for _, word := range words[1:] {
-		name, value, found := strings.Cut(word, "=")
-		if !found || name == "" || strings.HasPrefix(name, "-") {
-			return nil, fmt.Errorf("%s: expected NAME=VALUE for an environment variable after the image, not %q",
-				spec, word)
-		}
-		variables[name] = value
+	variables, options, err := parseSettings(words[1:])
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", spec, err)
 	}
 	env.PullTimeout = cmp.Or(env.PullTimeout, target.DefaultPullTimeout)
-	return &Target{spec: spec, image: words[0], variables: variables, env: env}, nil
+	return &Target{spec: spec, image: words[0], variables: variables, options: options, env: env}, nil
 }
 
 // Spec implements target.Target.
@@ -104,7 +101,7 @@ func (t *Target) prepare(ctx context.Context) (err error) {
 		if t.found, err = t.findImage(ctx, t.engine); err != nil {
 			return err
 		}
-		t.found.variables = t.variables
+		t.found.variables, t.found.options = t.variables, t.options
 	}
 	return nil
 }
@@ -229,12 +226,14 @@ func (c *Cluster) Close() (err error) {
 	return err
 }
 
-// start starts the containers. If another program has taken a port, it tries again on others.
+// start starts the containers. If another program has taken a port, it tries again on others. It also tries
+// again if the server asks for the waiver of package busguard.
 func (c *Cluster) start(ctx context.Context, topology target.Topology) error {
 	const tries = 5
 	for try := 1; ; try++ {
+		knewWaiver := c.image.needsWaiver.Load()
 		err := c.startOnce(ctx, topology)
-		if err == nil || try == tries || !isPortTaken(err) {
+		if err == nil || try == tries || !isPortTaken(err) && (knewWaiver || !c.image.learnWaiver(err)) {
 			return err
 		}
 		if err := c.removeContainers(); err != nil {
@@ -258,7 +257,7 @@ func (c *Cluster) startOnce(ctx context.Context, topology target.Topology) error
 	})
 	c.holder, c.nodes = nil, nil
 	if c.hasHolder() {
-		c.holder = newNode(c, "holder", c.ports[0], options)
+		c.holder = newNode(c, "holder", c.ports[0], c.image.nodeOptions(c.host, options, nil))
 		if err := c.startHolder(plain(ctx)); err != nil {
 			return err
 		}
@@ -266,7 +265,7 @@ func (c *Cluster) startOnce(ctx context.Context, topology target.Topology) error
 	if err := c.allowDebug(plain(ctx), options); err != nil {
 		return err
 	}
-	options = target.Merge(options, topology.Options)
+	options = c.image.nodeOptions(c.host, options, topology.Options)
 	for i, port := range c.ports[len(c.ports)-topology.Nodes:] {
 		n := newNode(c, topology.Name(i), port, options)
 		if topology.BusElsewhere {

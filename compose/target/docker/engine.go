@@ -132,6 +132,9 @@ type image struct {
 	command    []string // what precedes the options
 	labels     map[string]string
 	variables  map[string]string // what the user adds to its environment
+	options    map[string]string // what the user adds to the options of its server
+
+	needsWaiver atomic.Bool // the server has refused to start with an unprotected bus
 }
 
 // inspect returns nil without an error if the image is not there.

@@ -78,6 +78,7 @@ func (t *Target) startShared(ctx context.Context, h *host, topology target.Topol
 	if h.knowsDebug {
 		options[target.DebugOption] = "yes"
 	}
+	options = t.found.nodeOptions(h, options, topology.Options)
 	return process.StartOn(ctx, lease, slices.Concat(t.found.entrypoint, t.found.command), options, topology)
 }
 
