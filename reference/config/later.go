@@ -46,6 +46,8 @@ var later = hidden([]Param{
 		Doc: "announced port for clients; 0: cluster-announce-port"},
 	{Name: "cluster-announce-client-tls-port", Kind: Int, Default: "0", Max: 65535, Settable: true,
 		Doc: "announced port for clients with TLS; 0: cluster-announce-tls-port"},
+	{Name: "cluster-bus-port-protected-mode", Kind: Bool, Default: "no", Settable: true,
+		Doc: "refuse to run in cluster mode without tls-cluster; Redis 8.12 has yes as its default"},
 	noEffect(Int, "cluster-compatibility-sample-ratio", "0", "nothing is sampled"),
 	{Name: "cluster-config-save-behavior", Kind: Enum, Default: "sync", Choices: []string{"sync", "best-effort"},
 		Settable: true, Doc: "what happens if nodes.conf cannot be saved: the node ends (sync), or continues and may " +

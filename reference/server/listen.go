@@ -84,6 +84,12 @@ func newClientPort(s *Server) *clientPort {
 // process could take it.
 func (c *clientPort) follow(changed []string) (failed string, err error) {
 	options := c.server.config
+	if breaksBusGuard(options) {
+		if slices.Contains(changed, busGuard) {
+			return busGuard, errors.New("can't enable " + busGuard + " while tls-cluster is disabled")
+		}
+		return "tls-cluster", errors.New("can't disable tls-cluster while " + busGuard + " is enabled")
+	}
 	if i := slices.IndexFunc(changed, func(name string) bool { return strings.HasPrefix(name, "tls-") }); i >= 0 {
 		security, problem := newSecurity(options)
 		if problem != nil {

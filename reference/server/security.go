@@ -26,6 +26,14 @@ func speaksTLS(o *config.Config) bool {
 	return o.Int("tls-port") != 0 || o.Bool("tls-cluster") || o.Bool("tls-replication")
 }
 
+// busGuard is the option that forbids a cluster bus without TLS.
+const busGuard = "cluster-bus-port-protected-mode"
+
+// breaksBusGuard reports whether the options ask for a bus that busGuard forbids.
+func breaksBusGuard(o *config.Config) bool {
+	return o.Bool(busGuard) && o.Bool("cluster-enabled") && !o.Bool("tls-cluster")
+}
+
 // newSecurity loads keys and certificates. It returns nil without TLS.
 func newSecurity(o *config.Config) (*security, error) {
 	if !speaksTLS(o) {

@@ -237,6 +237,22 @@ func TestClientsThatDoNotShakeHands(t *testing.T) {
 	})
 }
 
+func TestProtectedBusNeedsTLS(t *testing.T) {
+	c := makeCertificates(t)
+	client := dial(t, startServer(t, false, t.TempDir(), "--cluster-enabled", "yes", "--"+busGuard, "no",
+		"--tls-cert-file", c.Node, "--tls-key-file", c.NodeKey, "--tls-ca-cert-file", c.Authority))
+	for _, step := range [][2]string{
+		{busGuard + " yes", "can't enable " + busGuard},
+		{busGuard + " yes tls-cluster yes", "+OK"},
+		{"tls-cluster no", "can't disable tls-cluster"},
+		{"tls-cluster no " + busGuard + " no", "+OK"},
+	} {
+		if got := client.ask(t, strings.Fields("CONFIG SET "+step[0])...); !strings.Contains(got, step[1]) {
+			t.Errorf("CONFIG SET %s gave %s, want %s", step[0], got, step[1])
+		}
+	}
+}
+
 func TestTLSThatIsNotConfigured(t *testing.T) {
 	c := makeCertificates(t)
 	with := func(more ...string) []string {
@@ -257,6 +273,7 @@ func TestTLSThatIsNotConfigured(t *testing.T) {
 			"--tls-key-file-pass", "wrong"),
 		"convert it with openssl pkcs8": with("--tls-key-file", testKey(t, "key-scrypt.pem"),
 			"--tls-key-file-pass", "secret"),
+		"allows no cluster bus without TLS":         {"--" + busGuard, "yes"},
 		"port and tls-port are 0: a node":           {"--port", "0"},
 		"10000 above the port that tls-cluster":     with("--cluster-enabled", "yes", "--port", "0"),
 		"Failed to configure CA certificate(s) fil": with("--tls-ca-cert-dir", "no-such-folder"),

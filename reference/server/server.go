@@ -179,6 +179,8 @@ func (s *Server) listen() (client, bus []net.Listener, err error) {
 	port, tlsPort := int(s.config.Int("port")), int(s.config.Int("tls-port"))
 	path := inDir(s.config, s.config.String("unixsocket"))
 	switch {
+	case breaksBusGuard(s.config):
+		return nil, nil, errors.New(busGuard + " allows no cluster bus without TLS: set it to no, or tls-cluster to yes")
 	case port == 0 && tlsPort == 0 && s.config.Bool("cluster-enabled"):
 		return nil, nil, errors.New("port and tls-port are 0: a node of a cluster needs a port for clients")
 	case s.mainPort() == 0 && s.config.Bool("cluster-enabled") && s.config.Int("cluster-port") == 0:
