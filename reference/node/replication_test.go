@@ -277,6 +277,31 @@ func TestInvalidSnapshot(t *testing.T) {
 	}
 }
 
+// TestSnapshotOfNewerVersion: a replica loads the types that it knows, and keeps its keys if there is another one.
+func TestSnapshotOfNewerVersion(t *testing.T) {
+	l := newTestNode(t, nil)
+	l.node.becomeReplica()
+	sync := func(port uint16, keys string) *Conn {
+		l.node.upstream.follow(cluster.Follow{IP: "10.0.0.1", Port: port})
+		l.turn()
+		c := l.last.Dial[len(l.last.Dial)-1]
+		l.node.Connected(l.now, c, clientAddr(), addrPort("10.0.0.1:7000"))
+		l.send(c, "+PONG\r\n+OK\r\n+OK\r\n")
+		file := "REDIS0017" + keys + "\xff" + strings.Repeat("\x00", 8)
+		l.send(c, fmt.Sprintf("+FULLRESYNC %040d 7\r\n$%d\r\n%s", port, len(file), file))
+		return c
+	}
+	if c := sync(7000, "\x00\x01a\x011\x00\x01b\x012"); l.closed(c) || l.node.engine.Keys() != 2 {
+		t.Fatalf("with known types: closed %t, %d keys", l.closed(c), l.node.engine.Keys())
+	}
+	history := l.node.source.ID()
+	c := sync(7001, "\x00\x01c\x013\x21\x01d\x00")
+	if !l.closed(c) || l.node.engine.Keys() != 2 || l.node.source.ID() != history {
+		t.Errorf("with an unknown type: closed %t, %d keys of history %s", l.closed(c), l.node.engine.Keys(),
+			l.node.source.ID())
+	}
+}
+
 // TestReplicaReadsSlowly: with key-load-delay, a replica reads a snapshot no faster than Redis would load it.
 func TestReplicaReadsSlowly(t *testing.T) {
 	l := newTestNode(t, map[string]string{"repl-diskless-load": "swapdb", "key-load-delay": "1000000"})

@@ -50,9 +50,13 @@ func (u *upstream) acceptClients() {
 	}
 }
 
-// Snapshot loads the primary's snapshot.
+// Snapshot loads the primary's snapshot. If a newer server has sent what we cannot read, our keys stay.
 func (u *upstream) Snapshot(file []byte) error {
 	u.acceptClients()
+	if err := u.n.checkNewer(file); err != nil {
+		u.spool.Reset()
+		return err
+	}
 	if u.holds(file) {
 		return nil
 	}

@@ -2,8 +2,8 @@
 // (docs/protocol/migration.md, rdb.md).
 //
 // It writes version 9 with simple encodings, which every server from Redis 5 on reads. Streams need 7.0, and hashes
-// with expiring fields need Redis 7.4 or Valkey 9. It reads everything that Redis up to 8.8 and Valkey up to 9.1 write.
-// The input is not trusted: every length is checked against the available data.
+// with expiring fields need Redis 7.4 or Valkey 9. It reads everything that Redis up to 8.8 and Valkey up to 9.1 write,
+// and the same types in later versions. The input is not trusted: every length is checked against the available data.
 package rdb
 
 import (
@@ -58,7 +58,8 @@ func ValueLen(v keyspace.Value, compress bool) int {
 }
 
 // ParseDump decodes a DUMP payload. A string may be a part of payload. The error is ErrChecksum, ErrFormat, or an
-// *UnsupportedError, which wraps ErrFormat. As in Redis, data between the value and the footer is ignored.
+// *UnsupportedError, which wraps ErrFormat. As in Redis, data between the value and the footer is ignored. In a
+// newer version, such data and all else that cannot be read give an error that wraps ErrChecksum and names the cause.
 func ParseDump(payload []byte) (keyspace.Value, error) { return parseDump(payload, true) }
 
 // ParseUnsummedDump is ParseDump without checking the checksum.
@@ -67,7 +68,7 @@ func ParseUnsummedDump(payload []byte) (keyspace.Value, error) { return parseDum
 func parseDump(payload []byte, summed bool) (keyspace.Value, error) {
 	v, err := readDump(payload, summed)
 	unsupported := new(UnsupportedError)
-	if err == nil || err == ErrChecksum || errors.As(err, &unsupported) {
+	if err == nil || errors.Is(err, ErrChecksum) || errors.As(err, &unsupported) {
 		return v, err
 	}
 	return keyspace.Value{}, ErrFormat
@@ -84,7 +85,20 @@ func readDump(payload []byte, summed bool) (keyspace.Value, error) {
 	if err != nil {
 		return keyspace.Value{}, err
 	}
-	in := input{b: body, family: familyOf(version)}
+	in := input{b: body}
+	in.setVersion(version)
+	v, err := in.typedValue()
+	if err == nil && in.newer && in.at < len(body) {
+		err = in.errorf("%d bytes behind the value", len(body)-in.at)
+	}
+	if err != nil && in.newer {
+		return keyspace.Value{}, &newerError{version, err}
+	}
+	return v, err
+}
+
+// typedValue decodes a type and its value.
+func (in *input) typedValue() (keyspace.Value, error) {
 	typ, err := in.oneByte()
 	if err == nil && typ == opKeyMeta {
 		if err = in.skipKeyMeta(); err == nil {
@@ -109,8 +123,8 @@ func openEnvelope(payload []byte, summed bool) (body []byte, version uint64, err
 	version = uint64(binary.LittleEndian.Uint16(payload[n:]))
 	sum := binary.LittleEndian.Uint64(payload[n+2:])
 	// Redis nodes omit the checksum in atomic slot migrations
-	unsummed := !summed || sum == 0 && version >= unsummedSince && version != versionValkey
-	if !isKnown(version) || !unsummed && sum != CRC64(0, payload[:n+2]) {
+	unsummed := !summed || sum == 0 && version >= unsummedSince && familyOf(version) == Redis
+	if version > versionLast || !unsummed && sum != CRC64(0, payload[:n+2]) {
 		return nil, 0, ErrChecksum
 	}
 	return payload[:n], version, nil

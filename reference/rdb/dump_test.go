@@ -123,7 +123,7 @@ func show(v keyspace.Value) string {
 
 // TestOtherTypes: unsupported types are detected.
 func TestOtherTypes(t *testing.T) {
-	for typ, name := range map[byte]string{7: "value of an unknown module", 29: "rate limiter", 200: "unknown",
+	for typ, name := range map[byte]string{7: "value of an unknown module", 36: "rate limiter", 200: "unknown",
 		8: "unknown"} {
 		_, err := ParseDump(sealed([]byte{typ, 0}))
 		var unsupported *UnsupportedError
@@ -153,8 +153,8 @@ func TestBadPayloads(t *testing.T) {
 	version := func(n uint16) []byte {
 		return appendChecksum(binary.LittleEndian.AppendUint16(bytes.Clone(good[:len(good)-footerBytes]), n))
 	}
-	for n, want := range map[uint16]error{0: nil, 9: nil, 12: nil, 14: nil, 15: ErrChecksum, 79: ErrChecksum, 80: nil,
-		81: ErrChecksum, 0xff09: ErrChecksum} {
+	for n, want := range map[uint16]error{0: nil, 9: nil, 12: nil, 14: nil, 15: nil, 17: nil, 80: nil,
+		81: nil, 1000: ErrChecksum, 0xff09: ErrChecksum} {
 		if _, err := ParseDump(version(n)); err != want {
 			t.Errorf("version %d: %v, want %v", n, err, want)
 		}

@@ -20,11 +20,12 @@ const (
 	// Version is the version that we write, unless a value needs a later one.
 	Version = 9
 
-	VersionMax         = 14 // the latest that we read: Redis 8.8
-	versionFieldExpiry = 12 // Redis 7.4
-	versionProducers   = 13 // Redis 8.6
-	versionArrays      = 14 // Redis 8.8
-	versionValkey      = 80 // read and written: Valkey 9.0 and 9.1
+	VersionMax         = 14  // the latest that we know in full: Redis 8.8
+	versionFieldExpiry = 12  // Redis 7.4
+	versionProducers   = 13  // Redis 8.6
+	versionArrays      = 14  // Redis 8.8
+	versionValkey      = 80  // read and written: Valkey 9.0 and 9.1
+	versionLast        = 999 // the highest that fits into the header of a file of Valkey
 )
 
 // A file starts with a magic string and the version, nine bytes in total.
@@ -41,9 +42,6 @@ func (f Family) header() string {
 	}
 	return fmt.Sprintf("%s%04d", magicRedis, Version)
 }
-
-// isKnown reports whether we can read a version.
-func isKnown(version uint64) bool { return version <= VersionMax || version == versionValkey }
 
 // familyOf returns the implementation that writes a version.
 func familyOf(version uint64) Family {

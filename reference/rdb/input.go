@@ -12,6 +12,7 @@ type input struct {
 	b      []byte
 	at     int
 	family Family // the implementation that wrote it
+	newer  bool   // its version may have types and opcodes that we do not know
 }
 
 // unpackedBytesMax is the longest string that is decompressed, Redis's default for proto-max-bulk-len.

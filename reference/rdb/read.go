@@ -146,11 +146,11 @@ func (r *Reader) version() (uint64, error) {
 		family, digits = Valkey, header[len(magicValkey):]
 	}
 	version, err := strconv.ParseUint(string(digits), 10, 16)
-	if err != nil || version == 0 || !isKnown(version) || familyOf(version) != family {
-		return 0, r.errorf("RDB version %q cannot be read, only %s0001 to %[2]s%04[3]d and %s%03d",
-			header, magicRedis, VersionMax, magicValkey, versionValkey)
+	if err != nil || version == 0 || familyOf(version) != family {
+		return 0, r.errorf("RDB version %q cannot be read, only %s0001 to %[2]s%04[3]d and %s%03d or later",
+			header, magicRedis, versionValkey-1, magicValkey, versionValkey)
 	}
-	r.family = family
+	r.setVersion(version)
 	return version, nil
 }
 
@@ -206,7 +206,7 @@ func (r *Reader) part(op byte) error {
 	case opFunctionPre:
 		return r.errorf("a function in the form of a release candidate of Redis 7.0")
 	}
-	if op >= opFirst {
+	if op >= opFirst || r.newer && op >= opNewerFirst {
 		return r.errorf("the unknown opcode %d", op)
 	}
 	return r.key(op)

@@ -45,7 +45,10 @@ const (
 
 // otherTypes describes the types that are not supported.
 var otherTypes = map[byte]string{
-	6: "module value", typeModule: "value of an unknown module", 29: "rate limiter",
+	6: "module value", typeModule: "value of an unknown module", 23: "path hash",
+	29: "rate limiter, or hash with a template", 30: "hash with a template", 31: "hash with a template",
+	32: "hash with a template", 33: "compressed bitmap", 34: "set with expiring members",
+	35: "set with expiring members", 36: "rate limiter",
 }
 
 // UnsupportedError is the error for a value of an unsupported type.
@@ -76,6 +79,9 @@ var errEmpty = errors.New("serialized data: a value without elements")
 
 // value decodes a value of a type. Only lists may have duplicate elements.
 func (in *input) value(typ byte) (keyspace.Value, error) {
+	if err := in.checkNewer(typ); err != nil {
+		return keyspace.Value{}, err
+	}
 	var to sink
 	switch typ {
 	case typeString:

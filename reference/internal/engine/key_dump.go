@@ -90,7 +90,7 @@ func restore(c *Call) {
 		c.OK()
 		return
 	case errors.Is(err, rdb.ErrChecksum):
-		c.Error("ERR " + rdb.ErrChecksum.Error())
+		c.Error("ERR " + err.Error())
 		return
 	case err != nil:
 		c.Host.Warn(fmt.Sprintf("%s: the payload's integrity check failed: %v", strings.ToUpper(c.Cmd.Name),
