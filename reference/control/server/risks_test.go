@@ -121,13 +121,33 @@ func TestVersionsThatCannotReadEachOther(t *testing.T) {
 		{"6.2.14", "7.0.15", true}, {"7.2.6", "7.0.15", false}, {"8.4.0", "7.4.1", true}, {"8.8.0", "8.6.1", false},
 		{"7.2.6", "valkey 9.1.0", true}, {"7.4.1", "valkey 9.1.0", false}, {"7.4.1", "valkey 8.1.7", false},
 		{"valkey 8.1.7", "7.2.6", true}, {"valkey 9.0.4", "valkey 8.1.7", false}, {"valkey 9.1.0", "8.8.0", false},
-		{"8.10.0", "8.8.0", false}, {"8.10.0", "8.10.1", true},
+		{"8.10.0", "8.8.0", false}, {"8.10.0", "8.10.1", true}, {"8.12.0", "8.10.1", false},
+		{"8.14.0", "8.12.0", false}, {"valkey 9.2.0", "valkey 9.1.0", false},
 	} {
 		seen := x.look()
 		seen.Node(x.idOf(source)).Stats.Version, seen.Node(x.idOf(target)).Stats.Version = c.from, c.to
 		risks := x.risks(x.move(), seen)
 		if (risks == "") != c.readable || !c.readable && !strings.Contains(risks, "read the RDB format") {
 			t.Errorf("from %s to %s the risks are %q", c.from, c.to, risks)
+		}
+	}
+}
+
+func TestNewerVersionsAreARiskForTheReference(t *testing.T) {
+	t.Parallel()
+	x := newTrial(t)
+	replicate := journal.Spec{Kind: journal.Replicate, Node: x.idOf(target), ReplicaOf: x.idOf(source)}
+	for version, want := range map[string]bool{
+		"7.0.15": false, "8.8.0": false, "valkey 8.1.7": false, "valkey 9.1.0": false,
+		"8.10.0": true, "8.12.0": true, "255.255.255": true, "valkey 9.2.0": true,
+	} {
+		seen := x.look()
+		from, to := &seen.Node(x.idOf(source)).Stats, &seen.Node(x.idOf(target)).Stats
+		from.Version, to.Version, to.Reference = version, "7.2.0", true
+		for _, spec := range []journal.Spec{x.move(), replicate} {
+			if risks := x.risks(spec, seen); strings.Contains(risks, "read the RDB format") != want {
+				t.Errorf("%s from %s has the risks %q", spec.Kind, version, risks)
+			}
 		}
 	}
 }

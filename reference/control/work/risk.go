@@ -160,9 +160,10 @@ func (e *examiner) newReplica(node *topology.Member) error {
 	if primary == nil || !primary.Answers {
 		return nil // a primary without slots is examined when it gets some
 	}
-	// From 9.1 on, Valkey sends each replica a format that it can read, back to that of Redis 7.2.
+	// From 9.1 on, Valkey sends each replica a format that it can read, back to that of Redis 7.2. That does not
+	// help the reference with types that it lacks.
 	adapts := isValkey(primary) && rule.Release(primary.Stats.Version) >= 901
-	if !adapts || formatOf(node.Stats.Version) < lastCommonFormat {
+	if !adapts || node.Stats.Reference || formatOf(node.Stats.Version) < lastCommonFormat {
 		e.readable(primary, node)
 	}
 	if limit := node.Stats.MaxMemory; isTooSmall(limit, primary) {
@@ -347,10 +348,14 @@ func (e *examiner) sameUsers(from, to *topology.Member) error {
 	return nil
 }
 
-// readable looks for a node that cannot read the payloads and snapshots of another. The reference reads all, and
-// writes what each peer can read.
+// readable looks for a node that cannot read the payloads and snapshots of another. The reference writes what each
+// peer can read, and reads the types of Redis 8.8 and Valkey 9.1 in any format.
 func (e *examiner) readable(from, to *topology.Member) {
 	written, read := formatOf(from.Stats.Version), formatOf(to.Stats.Version)
+	if to.Stats.Reference && !from.Stats.Reference && written > referenceFormat && written != valkeyFormat {
+		e.risk("version", "%s (the reference) can read the RDB format of %s (%s) only in part: it refuses the types "+
+			"that are newer than Redis 8.8 and Valkey 9.1", to.Address, from.Address, from.Stats.Version)
+	}
 	if from.Stats.Reference || to.Stats.Reference || written == 0 || read == 0 {
 		return
 	}
@@ -367,13 +372,14 @@ func (e *examiner) readable(from, to *topology.Member) {
 // lastKnown returns the last release of a node's project, Redis or Valkey, whose format is known.
 func lastKnown(n *topology.Member) int {
 	if isValkey(n) {
-		return 901
+		return 902
 	}
-	return 808
+	return 812
 }
 
 const (
 	lastCommonFormat = 11 // the last RDB version that Redis and Valkey share
+	referenceFormat  = 14 // the last of Redis's own that the reference knows in full
 	valkeyFormat     = 80 // the first of Valkey's own
 )
 
@@ -383,10 +389,16 @@ func formatOf(version string) int {
 	switch release := rule.Release(version); {
 	case release == 0:
 		return 0
+	case valkey && release >= 902:
+		return 81
 	case valkey && release >= 900:
 		return valkeyFormat
 	case valkey:
 		return lastCommonFormat
+	case release >= 811: // 8.12 and its previews
+		return 17
+	case release >= 809: // 8.10 and its previews
+		return 15
 	case release >= 808:
 		return 14
 	case release >= 806:
