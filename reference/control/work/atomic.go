@@ -25,21 +25,21 @@ type atomicCommands struct {
 	cancel   []string // stops all migrations of the node
 	retries  bool     // the server repeats a failed migration until it is cancelled
 	slots    string   // what precedes the slots in the list
-	after    string   // what follows the state in the list
+	reason   string   // what precedes the error in the list
 }
 
 // atomicFamilies are Valkey from 9.0 and Redis from 8.4. Both drop finished migrations from the list after a while, so
 // slot ownership decides.
 var atomicFamilies = []atomicCommands{
 	{
-		list: []string{"CLUSTER", "GETSLOTMIGRATIONS"}, slots: "slot_ranges ", after: " message ",
+		list: []string{"CLUSTER", "GETSLOTMIGRATIONS"}, slots: "slot_ranges ", reason: " message ",
 		cancel: []string{"CLUSTER", "CANCELSLOTMIGRATIONS"},
 		begin: func(ranges []string, target string) []string {
 			return append(append([]string{"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"}, ranges...), "NODE", target)
 		},
 	},
 	{
-		list: []string{"CLUSTER", "MIGRATION", "STATUS", "ALL"}, slots: "slots ", after: " last_error ",
+		list: []string{"CLUSTER", "MIGRATION", "STATUS", "ALL"}, slots: "slots ", reason: " last_error ",
 		atTarget: true, retries: true, cancel: []string{"CLUSTER", "MIGRATION", "CANCEL", "ALL"},
 		begin: func(ranges []string, _ string) []string {
 			return append([]string{"CLUSTER", "MIGRATION", "IMPORT"}, ranges...)
@@ -152,6 +152,14 @@ func bounds(slots topology.Slots) []string {
 	return all
 }
 
+// outcome returns the state of a migration in the list, and the text from its error on. Releases add fields.
+func (d *atomicCommands) outcome(entry string) (state, reason string) {
+	_, state, _ = strings.Cut(entry, " state ")
+	state, _, _ = strings.Cut(state, " ")
+	_, reason, _ = strings.Cut(entry, d.reason)
+	return state, reason
+}
+
 // awaitSlots waits until the target owns the slots or the nodes have given up.
 func (w *worker) awaitSlots(l *lane, d *atomicCommands, asked *topology.Member, some topology.Slots) error {
 	named := d.slots
@@ -177,8 +185,7 @@ func (w *worker) awaitSlots(l *lane, d *atomicCommands, asked *topology.Member, 
 		if i < 0 {
 			return fmt.Errorf("%s no longer knows the migration of slots to %s", asked.Address, l.to.Address)
 		}
-		state, reason, _ := strings.Cut(replies[0].List[i], d.after)
-		state = state[strings.LastIndexByte(state, ' ')+1:]
+		state, reason := d.outcome(replies[0].List[i])
 		if w.op.State != journal.Cancelling {
 			wanted = w.now
 		}
