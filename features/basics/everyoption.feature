@@ -1,6 +1,7 @@
 @area:basics
 Feature: Every option
-  What holds for options is checked for all that CONFIG GET names.
+  What holds for options is checked for all that CONFIG GET names. Those of modules, and those that are newer than
+  Redis 8.8 and Valkey 9.1, only have to keep their values.
   Source: CONFIG GET, CONFIG SET and CONFIG REWRITE; redis.conf.
 
   Rule: CONFIG REWRITE keeps the value of every option for the next start

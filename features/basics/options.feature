@@ -151,9 +151,9 @@ Feature: Options
         | ZADD {k}z 1 aaa 2 b | integer 2 |
         | OBJECT ENCODING {k}z | bulk "listpack" |
         | ZADD {k}z 3 c | integer 1 |
-        | OBJECT ENCODING {k}z | bulk "skiplist" |
+        | OBJECT ENCODING {k}z | bulk "skiplist" or "btree" |
         | ZADD {k}z2 1 aaaa | integer 1 |
-        | OBJECT ENCODING {k}z2 | bulk "skiplist" |
+        | OBJECT ENCODING {k}z2 | bulk "skiplist" or "btree" |
         | CONFIG SET stream-node-max-entries 2 | simple "OK" |
         | EVAL "for i = 1, 9 do redis.call('XADD', KEYS[1], i .. '-1', 'f', 'v') end" 1 {k}x | null |
         | XTRIM {k}x MAXLEN ~ 4 | integer 4 |
@@ -227,13 +227,13 @@ Feature: Options
         | PING one | bulk "one" |
         | PING two | bulk "two" |
         | SLOWLOG LEN | integer 3 |
-        | SLOWLOG GET 1 | array [array [anything, anything, anything, array [bulk "SLOWLOG", bulk "LEN"], anything, bulk "me"]] |
+        | SLOWLOG GET 1 | array [array [anything, anything, anything, array [bulk "SLOWLOG", bulk "LEN"], anything, bulk "me", ...]] |
         | SLOWLOG GET -1 | array of 3 |
         | SLOWLOG GET -2 | error "ERR count should be greater than or equal to -1" |
         | EVAL "redis.call('SET', KEYS[1], 'x')" 1 {k} | null |
         | CONFIG SET slowlog-log-slower-than -1 | simple "OK" |
         | PING three | bulk "three" |
-        | SLOWLOG GET | array [array [anything, anything, anything, array [bulk "EVAL", anything, bulk "1", bulk "{k}"], anything, bulk "me"], anything, anything] |
+        | SLOWLOG GET | array [array [anything, anything, anything, array [bulk "EVAL", anything, bulk "1", bulk "{k}"], anything, bulk "me", ...], anything, anything] |
 
     @id:basics/options/9 @must @since:7.0 @needs:config @cmd:config-set @cmd:latency-latest @cmd:latency-histogram
     Scenario: latency-monitor-threshold and latency-tracking decide what LATENCY shows

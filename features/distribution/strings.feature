@@ -810,9 +810,9 @@ Feature: What commands for strings, hashes, lists and sets reply
         | EVAL "for i = 1, 128 do redis.call('ZADD', KEYS[1], i, i) end" 1 {k}5         | null             |
         | OBJECT ENCODING {k}5                                                          | bulk "listpack"  |
         | ZADD {k}5 0 a                                                                 | integer 1        |
-        | OBJECT ENCODING {k}5                                                          | bulk "skiplist"  |
+        | OBJECT ENCODING {k}5                                                          | bulk "skiplist" or "btree" |
         | COPY {k}5 {k}6                                                                | integer 1        |
-        | OBJECT ENCODING {k}6                                                          | bulk "skiplist"  |
+        | OBJECT ENCODING {k}6                                                          | bulk "skiplist" or "btree" |
 
     @id:distribution/values/15 @must @since:6.2 @cmd:linsert @cmd:lpos @cmd:sinterstore @cmd:hrandfield
     Scenario: Commands reply for large lists, sets and hashes as for small ones

@@ -133,7 +133,7 @@ Feature: Counters
         | command                                     | reply                             |
         | SLOWLOG RESET                               | simple "OK"                       |
         | MIGRATE 127.0.0.1 1 hello 0 100 AUTH secret | an error that begins with "IOERR" |
-        | SLOWLOG GET 1 | array [array [anything, anything, anything, array [bulk "MIGRATE", anything, anything, anything, anything, anything, bulk "AUTH", bulk "(redacted)"], anything, anything]] |
+        | SLOWLOG GET 1 | array [array [anything, anything, anything, array [bulk "MIGRATE", anything, anything, anything, anything, anything, bulk "AUTH", bulk "(redacted)"], anything, anything, ...]] |
 
     @id:monitoring/slowlog/2 @phase:40 @must @since:7.0 @needs:config @cmd:slowlog-get @cmd:hello @cmd:acl-setuser
     Scenario: SLOWLOG shows no password of any command

@@ -70,6 +70,7 @@ var perNodeOptions = []string{
 	"availability-zone", "syslog-ident", "slave-priority", "replica-priority", "server_cpulist", "bio_cpulist",
 	"aof_rewrite_cpulist", "bgsave_cpulist", "server-cpulist", "bio-cpulist",
 	"aof-rewrite-cpulist", "bgsave-cpulist", "proc-title-template", "cluster-slot-stats-enabled",
+	"cluster-replica-priority", "backupdirname", "preload-file", "tls-alt-cert-file", "tls-alt-key-file",
 }
 
 func isPerNode(name string) bool {

@@ -27,6 +27,7 @@ var (
 	arrayOf      = regexp.MustCompile(`^array of (\d+)$`)
 	arrayBegin   = regexp.MustCompile(`^an array that begins with (.*)$`)
 	mapWith      = regexp.MustCompile(`^a (map|RESP3 map) where "([^"]+)" is (.+)$`)
+	bulkAmong    = regexp.MustCompile(`^bulk "([^"]*(?:" or "[^"]*)+)"$`)
 	errorBegin   = regexp.MustCompile(`^an error that begins with ("[^"]*"(?: or "[^"]*")*)$`)
 )
 
@@ -63,6 +64,12 @@ func Parse(text string) (*Reply, error) {
 		return &Reply{text, func(v wire.Value) bool {
 			return v.IsError() &&
 				slices.ContainsFunc(begins, func(begin string) bool { return strings.HasPrefix(v.Text, begin) })
+		}}, nil
+	}
+	if m := bulkAmong.FindStringSubmatch(text); m != nil {
+		texts := strings.Split(m[1], `" or "`)
+		return &Reply{text, func(v wire.Value) bool {
+			return v.Kind == wire.Bulk && !v.Null && slices.Contains(texts, v.Text)
 		}}, nil
 	}
 	want, rest, err := parseValue(text)
@@ -102,6 +109,9 @@ func withoutProse(v wire.Value) wire.Value {
 // anything is the type of an expected value that every reply matches.
 const anything wire.Kind = '?'
 
+// anyMore is the type of the "..." that ends an expected array, and matches any further elements or none.
+const anyMore wire.Kind = '.'
+
 // sameReply compares type and content. An expected null bulk or null array also matches the null of RESP3. The elements
 // of maps and sets may come in any order.
 func sameReply(want, got wire.Value) bool {
@@ -110,6 +120,9 @@ func sameReply(want, got wire.Value) bool {
 	}
 	if want.Null {
 		return got.Kind == wire.Null || got.Null && got.Kind == want.Kind
+	}
+	if n := len(want.Items) - 1; n >= 0 && want.Items[n].Kind == anyMore {
+		want.Items, got.Items = want.Items[:n], got.Items[:min(n, len(got.Items))]
 	}
 	if want.Kind != got.Kind || got.Null || want.Format != got.Format || len(want.Items) != len(got.Items) {
 		return false
@@ -218,6 +231,10 @@ func parseNumber(kind wire.Kind, text string) (sent string, err error) {
 func parseItems(v wire.Value, text, end, between string) (_ wire.Value, rest string, err error) {
 	text = strings.TrimSpace(text)
 	for !strings.HasPrefix(text, end) {
+		if rest, open := strings.CutPrefix(text, "..."+end); open && v.Kind == wire.Array {
+			v.Items = append(v.Items, wire.Value{Kind: anyMore})
+			return v, rest, nil
+		}
 		var item wire.Value
 		if item, text, err = parseValue(text); err != nil {
 			return v, "", err

@@ -1,6 +1,7 @@
 package config
 
 import (
+	_ "embed"
 	"fmt"
 	"maps"
 	"regexp"
@@ -35,28 +36,15 @@ func (t *topic) everyOptionStatements() []step.Sentence {
 // givenOptions has a node's original options, and those that it should have now.
 type givenOptions struct{ first, now map[string]string }
 
-// fixedOptions are never changed: some version of Redis or Valkey cannot change them at runtime, or the harness needs
-// them to reach the node.
-var fixedOptions = strings.Fields(`
-	aclfile always-show-logo aof-rewrite-cpulist aof_rewrite_cpulist appenddirname appendfilename bgsave-cpulist
-	bgsave_cpulist bio-cpulist bio_cpulist cluster-config-file cluster-databases cluster-enabled cluster-port
-	cluster-slot-stats-enabled cluster-startup-delay daemonize databases defect disable-thp enable-debug-command
-	enable-module-command enable-protected-configs hash-seed io-threads io-threads-do-reads key-memory-histograms
-	logfile mptcp pidfile rdbchecksum rdma-bind rdma-completion-vector rdma-port rdma-rx-size replicaof
-	repl-mptcp server-cpulist server_cpulist set-proc-title slaveof socket-mark-id supervised syslog-enabled
-	syslog-facility syslog-ident tcp-backlog unixsocket unixsocketgroup unixsocketperm
+// changedOptions are the options of Redis up to 8.8, Valkey up to 9.1 and the reference that get another value. Left
+// out are those that some version cannot change at runtime, and those that the harness needs to reach the node. The
+// options of modules and of later releases have rules that are not known here, and only have to keep their values.
+//
+//go:embed changed_options.txt
+var changedOptions string
 
-	activedefrag appendonly bind bind-source-addr dbfilename dir oom-score-adj port protected-mode requirepass
-	tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-client-cert-file tls-client-key-file tls-cluster
-	tls-dh-params-file tls-key-file tls-port tls-replication`)
-
-// moduleOption matches the options of modules: MODULE.NAME, and those of the modules in the images of Redis 8.
-var moduleOption = regexp.MustCompile(`\.|^(bf|cf|json|search|ts)-`)
-
-// isChanged reports whether the steps give an option another value. Each module has rules of its own for its options.
-func isChanged(name string) bool {
-	return !slices.Contains(fixedOptions, name) && !moduleOption.MatchString(name)
-}
+// isChanged reports whether the steps give an option another value.
+func isChanged(name string) bool { return slices.Contains(strings.Fields(changedOptions), name) }
 
 // otherValues has valid values for the options with a special format, exactly as CONFIG GET returns them.
 var otherValues = map[string]string{
