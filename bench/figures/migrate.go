@@ -13,6 +13,7 @@ import (
 	"github.com/clusterspec/clusterspec/bench/load"
 	"github.com/clusterspec/clusterspec/bench/result"
 	"github.com/clusterspec/clusterspec/bench/rig"
+	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 )
 
@@ -88,8 +89,17 @@ func (m *migration) trial(ctx context.Context) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
+	if m.hasMovedAtomically(ctx) {
+		byTool = unmeasurable // the figure is about MIGRATE; the atomic migration has figures of its own
+	}
 	byHand, err := m.timed(ctx, m.move)
 	return []float64{byTool, byHand}, err
+}
+
+// hasMovedAtomically reports whether a node lists an atomic migration, which redis-cli 8.10 uses from Redis 8.4 on.
+func (m *migration) hasMovedAtomically(ctx context.Context) bool {
+	tasks, err := target.Ask(ctx, m.server.Addrs[m.from], "CLUSTER", "MIGRATION", "STATUS", "ALL")
+	return err == nil && len(tasks.Items) > 0
 }
 
 // timed moves the slots to the other primary, and returns the keys moved per second.
