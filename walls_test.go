@@ -145,7 +145,7 @@ func isJudge(path string) bool {
 
 // isPure names the packages that decide what the reference does, and the harness's models of it.
 func isPure(path string) bool {
-	if within(path, "steps/internal/model") || path == "steps/internal/monitor" {
+	if within(path, "steps/internal/model") || path == "steps/internal/monitor" || path == "internal/judge" {
 		return true
 	}
 	shell := []string{"reference/server", "reference/cli", "reference/cmd", "reference/ports", "reference/oracle",

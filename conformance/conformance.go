@@ -78,9 +78,17 @@ func Test(t *testing.T, spec string, o Options) {
 			t.Errorf("%s:%d: %s: %s", d.File, s.Line, s.Entry, s.Why)
 		}
 	}
-	for _, missing := range report.Targets {
-		if !missing.Joined {
-			t.Errorf("%s could not be tested: %s", missing.Name, missing.Reason)
+	for _, tested := range report.Targets {
+		if !tested.Joined {
+			t.Errorf("%s could not be tested: %s", tested.Name, tested.Reason)
+		}
+		for _, p := range tested.FailedProbes() {
+			t.Error(p.Message)
+		}
+	}
+	for _, notice := range append(report.KnownBugNotices(), report.StalledWords()) {
+		if notice != "" {
+			t.Log(notice)
 		}
 	}
 	switch code := report.Exit(); {

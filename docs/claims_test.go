@@ -31,7 +31,12 @@ func TestClaims(t *testing.T) {
 		cell := func(earned bool, suite string) string {
 			return map[bool]string{true: "yes: ", false: "no: "}[earned] + report.InSuite(on.Name, suite).Count()
 		}
-		claims += row(on.Name, cell(report.IsCompatible(on.Name), reports.SuiteCompat),
+		name := on.Name
+		retried := report.Having(func(x *reports.Result) bool { return x.Target == on.Name && x.Stalled > 0 })
+		if len(retried) > 0 {
+			name += " (" + reporttext.Plural(len(retried), "result") + " after a retry)"
+		}
+		claims += row(name, cell(report.IsCompatible(on.Name), reports.SuiteCompat),
 			cell(report.IsCorrect(on.Name), reports.SuiteCore))
 	}
 	goldenParts(t, "../README.md", claimsBegin, claims)

@@ -61,6 +61,7 @@ var typedPages = map[string]map[string]string{
 	"testing-your-server.md": {
 		"explain last": "clusterspec run --target reference:defect=ask-for-moved || test $? = 1",
 	},
+	"failures.md":  nil,
 	"faults.md":    nil,
 	"report.md":    nil,
 	"ladder.md":    nil,

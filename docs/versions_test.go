@@ -8,19 +8,24 @@ import (
 	"testing"
 
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
 // versionsBegins is the line before the generated part of versions.md.
 const versionsBegins = "<!-- made from features/profiles.yaml by go test ./docs -run Versions -update -->\n"
 
-// TestVersions holds the profiles in versions.md against features/profiles.yaml.
+// TestVersions compares versions.md with features/profiles.yaml and features/known-bugs.yaml.
 func TestVersions(t *testing.T) {
 	known, err := catalogue.ReadProfiles(features.FS)
 	if err != nil {
 		t.Fatal(err)
 	}
-	goldenParts(t, "generated/versions.md", versionsBegins, profilesText(known))
+	bugs, err := knownbug.Read(features.FS)
+	if err != nil {
+		t.Fatal(err)
+	}
+	goldenParts(t, "generated/versions.md", versionsBegins, profilesText(known)+bugsText(bugs))
 }
 
 // profilesText has a table of all profiles, and the differences of each.
@@ -28,7 +33,7 @@ func profilesText(all catalogue.Profiles) string {
 	var b strings.Builder
 	b.WriteString(head("profile", "for", "was run against"))
 	for i, p := range all {
-		line := fmt.Sprintf("%s %s", productName(p.Server), p.Version)
+		line := fmt.Sprintf("%s %s", knownbug.ProductName(p.Server), p.Version)
 		if i+1 == len(all) || all[i+1].Server != p.Server {
 			line += " and later"
 		}
@@ -51,11 +56,18 @@ func profilesText(all catalogue.Profiles) string {
 	return b.String()
 }
 
-func productName(server string) string {
-	if server == "keydb" {
-		return "KeyDB"
+// bugsText has a table of the known bugs.
+func bugsText(list *knownbug.List) string {
+	table := "\n## Known bugs\n\n" + head("bug", "releases", "scenarios")
+	for _, b := range list.Bugs {
+		var releases []string
+		for _, r := range b.Releases {
+			releases = append(releases, r.String())
+		}
+		table += row(fmt.Sprintf("**%s.** %s ([source](%s)).", b.Title, b.Because, b.Source),
+			strings.Join(releases, "; "), strings.Join(asCode(b.IDs()), ", "))
 	}
-	return strings.ToUpper(server[:1]) + server[1:]
+	return table
 }
 
 func asCode(ids []string) (all []string) {
@@ -72,8 +84,6 @@ func wayOf(d catalogue.Difference) string {
 		return "Absent"
 	case d.Otherwise:
 		return "Differs"
-	case d.Fault != "":
-		return "Known bug, " + d.Fault
 	}
 	return "Worded otherwise"
 }

@@ -4,9 +4,9 @@ package features
 
 import "embed"
 
-// FS holds the feature files ("redirection/moved.feature"), ladder.yaml and profiles.yaml.
+// FS holds the feature files ("redirection/moved.feature"), ladder.yaml, profiles.yaml and known-bugs.yaml.
 //
-//go:embed */*.feature ladder.yaml former-rungs.yaml profiles.yaml
+//go:embed */*.feature ladder.yaml former-rungs.yaml profiles.yaml known-bugs.yaml
 var FS embed.FS
 
 // Libraries holds the features that judge client libraries ("clients/library/routing.feature"), and profiles.yaml.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports/result"
 	"github.com/clusterspec/clusterspec/reports/text"
 )
@@ -123,6 +124,9 @@ func (c *Console) End(r *Report, dir string) {
 	if noise := r.StalledWords(); noise != "" {
 		fmt.Fprintf(&b, "noise   %s\n", noise)
 	}
+	for _, notice := range r.KnownBugNotices() {
+		fmt.Fprintf(&b, "notice  %s\n", text.OneLine(notice, 0))
+	}
 	if dir != "" {
 		fmt.Fprintf(&b, "report  %s\n", filepath.Join(dir, FileHTML))
 	}
@@ -162,6 +166,12 @@ func (c *Console) unexpected(b *strings.Builder, r *Report) {
 	if r.Declaration != nil {
 		c.staleEntries(b, r.Declaration)
 	}
+	for _, t := range r.Targets {
+		for _, p := range t.FailedProbes() {
+			fmt.Fprintf(b, "\n%s\n  %s · probe: %s\n     %s\n", c.strong("failed probe"), text.OneLine(t.Name, 0),
+				text.OneLine(p.Probe, 0), strings.ReplaceAll(text.Printable(p.Message), "\n", "\n     "))
+		}
+	}
 	for _, t := range r.Missing() {
 		fmt.Fprintf(b, "\n%s\n  %s · %s\n", c.strong("required, but did not join"), text.OneLine(t.Name, 0),
 			text.OneLine(text.FirstLine(t.Reason), 0))
@@ -197,7 +207,7 @@ func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 		left--
 		if others := alike[cause] - 1; cause != "" && others > 0 {
 			also := text.Verb(others, "other case", "breaks", "break") + " this invariant"
-			if strings.HasPrefix(x.Failure.Message, notFormed) {
+			if x.Failure.RuleID == judge.RuleForms {
 				also = text.Verb(others, "other case", "has", "have") + " no cluster either"
 			}
 			fmt.Fprintf(b, "     %-9s %s\n", "also", also)
@@ -210,18 +220,13 @@ func (c *Console) explainAll(b *strings.Builder, r *Report, results []Result) {
 // varying matches what differs between two violations of the same invariant.
 var varying = regexp.MustCompile(`\bnode \S+|\d+`)
 
-// notFormed begins the message of a case whose cluster did not form.
-const notFormed = "the cluster did not form"
-
 // sharedCause describes the invariant that a result breaks, or why its cluster did not form, or is empty.
 func sharedCause(x *Result) string {
-	if x.Failure != nil && strings.HasPrefix(x.Failure.Message, notFormed) {
-		return x.Target + " " + varying.ReplaceAllString(text.FirstLine(x.Failure.Message), "")
-	}
-	if x.Failure == nil || !strings.HasPrefix(x.Failure.Message, "invariant: ") {
+	f := x.Failure
+	if f == nil || (f.Rule == "" && f.RuleID != judge.RuleForms) {
 		return ""
 	}
-	return x.Target + " " + varying.ReplaceAllString(x.Failure.Message, "")
+	return x.Target + " " + varying.ReplaceAllString(text.FirstLine(x.Summary()), "")
 }
 
 // staleEntries lists the entries of the declaration that should be removed or checked.
@@ -259,6 +264,7 @@ func (c *Console) explain(b *strings.Builder, r *Report, x Result) {
 		return
 	}
 	field("step", f.Step)
+	field("class", string(f.Class))
 	field("expected", strings.Join(f.Expected, "\nor "))
 	if f.Got != "" {
 		field("got", f.Got+text.After(" in answer to ", f.Request))
@@ -266,6 +272,8 @@ func (c *Console) explain(b *strings.Builder, r *Report, x Result) {
 		field("because", f.Message)
 	}
 	field("crash", f.Crash)
+	field("besides", otherFailures(f))
+	field("not known", whyNotKnown(&x))
 	if f.Node != "" {
 		field("node", fmt.Sprintf("%s, %s into the scenario", f.Node, text.Duration(f.AtMillis)))
 	}
@@ -280,7 +288,7 @@ func (c *Console) counts(b *strings.Builder, r *Report) {
 	for _, row := range table.Rows {
 		width = max(width, len(row.Target.Name))
 	}
-	fmt.Fprintf(b, "\n%s\n  %-*s", c.strong("verdicts"), width, "")
+	fmt.Fprintf(b, "\n%s (all selected cases)\n  %-*s", c.strong("verdicts"), width, "")
 	for _, v := range table.Verdicts {
 		fmt.Fprintf(b, "  %s", c.colour(v, string(v)))
 	}
@@ -373,7 +381,7 @@ func (c *Console) strong(text string) string {
 
 // ladder prints how far each target has come, and what to build next.
 func (c *Console) ladder(b *strings.Builder, r *Report) {
-	title := "\n" + c.strong("ladder") + "\n"
+	title := "\n" + c.strong("ladder") + " (cases of level must that apply)\n"
 	for _, t := range r.Targets {
 		climb, climbed := r.Climb(t.Name)
 		missing := r.ToBuild(t.Name)

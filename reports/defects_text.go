@@ -32,9 +32,8 @@ func WriteDefectTable(dir string, t *DefectTable) error {
 func WriteDefects(w io.Writer, t *DefectTable) error {
 	var b strings.Builder
 	b.WriteString("# Deliberate errors and the scenarios that catch them\n\n")
-	fmt.Fprintf(&b, "%d of %s are caught by scenarios that %s passes. Suite %s, %s.\n",
-		len(t.Defects)-len(t.Uncaught()), text.Plural(len(t.Defects), "deliberate error"),
-		markdown.Text(t.Believes()), markdown.Text(t.Suite), t.Started.UTC().Format(time.DateOnly))
+	fmt.Fprintf(&b, "%s. Suite %s, %s.\n", markdown.Text(t.Headline()), markdown.Text(t.Suite),
+		t.Started.UTC().Format(time.DateOnly))
 	area := ""
 	first := func(d DefectRow) int {
 		return slices.IndexFunc(t.Defects, func(other DefectRow) bool { return other.Area == d.Area })

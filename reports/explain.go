@@ -94,6 +94,7 @@ func (p *explanation) result(r *Report, t Target, x Result) {
 	}
 	if f := x.Failure; f != nil {
 		p.field("step", f.Step)
+		p.field("class", string(f.Class))
 		p.field("expected", strings.Join(f.Expected, "\nor "))
 		if f.Got != "" {
 			p.field("got", f.Got)
@@ -101,6 +102,8 @@ func (p *explanation) result(r *Report, t Target, x Result) {
 			p.field("because", f.Message)
 		}
 		p.field("crash", f.Crash)
+		p.field("besides", otherFailures(f))
+		p.field("not known", whyNotKnown(&x))
 		p.field("seen",
 			strings.TrimSpace(text.After("on node ", f.Node)+" "+text.Duration(f.AtMillis)+" into the scenario"))
 	} else {
@@ -226,4 +229,21 @@ func viewText(b result.Belief) string {
 		words += ", slots " + strings.Join(b.Slots, " ")
 	}
 	return words + text.After(", ", strings.Join(b.Trouble, ", "))
+}
+
+// otherFailures returns the messages of the failures that were found after the first, one on each line.
+func otherFailures(f *Failure) string {
+	var lines []string
+	for _, other := range f.Also {
+		lines = append(lines, other.Message)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// whyNotKnown says why a known bug of the scenario does not excuse its failure, or returns "".
+func whyNotKnown(x *Result) string {
+	if x.KnownBug == nil || x.KnownBug.Differs == "" {
+		return ""
+	}
+	return fmt.Sprintf("this is not the known bug %s: %s", x.KnownBug.Name, x.KnownBug.Differs)
 }

@@ -80,6 +80,10 @@ func WriteJUnit(w io.Writer, r *Report) error {
 			suite.add(junitCase{ClassName: t.Name, Name: "coverage", Time: junitSeconds(0),
 				Error: &junitOutcome{Type: string(Inconclusive), Message: "only " + r.Coverage(t.Name).Words(t.Name)}})
 		}
+		for _, p := range t.FailedProbes() {
+			suite.add(junitCase{ClassName: t.Name, Name: "probe " + p.Probe, Time: junitSeconds(0),
+				Failure: &junitOutcome{Type: string(p.Class), Message: text.FirstLine(p.Message), Text: p.Message}})
+		}
 		suite.Time = junitSeconds(total)
 		doc.Tests += suite.Tests
 		doc.Failures += suite.Failures
@@ -199,6 +203,7 @@ func evidence(x *Result) string {
 	}
 	line("got", f.Got+text.After(" in answer to ", f.Request))
 	line("crash", f.Crash)
+	line("besides", otherFailures(f))
 	line("node", f.Node)
 	line("at", text.Duration(f.AtMillis))
 	return b.String()

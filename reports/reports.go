@@ -14,49 +14,61 @@ import (
 
 // Aliases for types of package result.
 type (
-	Client      = result.Client
-	Policy      = result.Policy
-	Report      = result.Report
-	Host        = result.Host
-	Target      = result.Target
-	Case        = result.Case
-	Level       = result.Level
-	Rung        = result.Rung
-	Climb       = result.Climb
-	ToBuild     = result.ToBuild
-	Result      = result.Result
-	Verdict     = result.Verdict
-	Step        = result.Step
-	Failure     = result.Failure
-	Exchange    = result.Exchange
-	Wait        = result.Wait
-	Writes      = result.Writes
-	NodeView    = result.NodeView
-	Timeline    = result.Timeline
-	Frame       = result.Frame
-	Fault       = result.Fault
-	Lack        = result.Lack
-	Waiting     = result.Waiting
-	Coverage    = result.Coverage
-	Event       = result.Event
-	ExitError   = result.ExitError
-	Baseline    = result.Baseline
-	Declaration = result.Declaration
-	Declared    = result.Declared
-	StaleEntry  = result.StaleEntry
-	Changes     = result.Changes
-	Change      = result.Change
-	ChangeGroup = result.ChangeGroup
-	Drift       = result.Drift
-	Badge       = result.Badge
-	DefectTable = result.DefectTable
-	DefectRow   = result.DefectRow
+	Client       = result.Client
+	Policy       = result.Policy
+	Report       = result.Report
+	Host         = result.Host
+	Target       = result.Target
+	Case         = result.Case
+	Level        = result.Level
+	Rung         = result.Rung
+	Climb        = result.Climb
+	ToBuild      = result.ToBuild
+	Result       = result.Result
+	Verdict      = result.Verdict
+	Step         = result.Step
+	Failure      = result.Failure
+	Class        = result.Class
+	ProbeFailure = result.ProbeFailure
+	KnownBug     = result.KnownBug
+	Exchange     = result.Exchange
+	Wait         = result.Wait
+	Writes       = result.Writes
+	NodeView     = result.NodeView
+	Timeline     = result.Timeline
+	Frame        = result.Frame
+	Fault        = result.Fault
+	Lack         = result.Lack
+	Waiting      = result.Waiting
+	Coverage     = result.Coverage
+	Event        = result.Event
+	ExitError    = result.ExitError
+	Baseline     = result.Baseline
+	Declaration  = result.Declaration
+	Declared     = result.Declared
+	StaleEntry   = result.StaleEntry
+	Changes      = result.Changes
+	Change       = result.Change
+	ChangeGroup  = result.ChangeGroup
+	Drift        = result.Drift
+	Badge        = result.Badge
+	DefectTable  = result.DefectTable
+	DefectRow    = result.DefectRow
 )
 
 // Schema is the version of report.json, and DefectsSchema that of defects.json.
 const (
 	Schema        = result.Schema
 	DefectsSchema = result.DefectsSchema
+)
+
+// The classes of failures.
+const (
+	ClassCrash      = result.ClassCrash
+	ClassHang       = result.ClassHang
+	ClassWrongData  = result.ClassWrongData
+	ClassWrongReply = result.ClassWrongReply
+	ClassTiming     = result.ClassTiming
 )
 
 // The levels of cases.

@@ -32,6 +32,9 @@ func WriteSummary(w io.Writer, r *Report) error {
 	if text := r.UnequippedWords(); text != "" {
 		fmt.Fprintf(&b, "Note: %s.\n\n", markdown.Text(text))
 	}
+	for _, notice := range r.KnownBugNotices() {
+		fmt.Fprintf(&b, "Notice: %s.\n\n", markdown.Text(notice))
+	}
 	if text := r.StalledWords(); text != "" {
 		fmt.Fprintf(&b, "Noise: %s.\n\n", text)
 	}

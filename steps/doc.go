@@ -12,9 +12,11 @@
 //	player.go               runs scenarios one by one as they are written, for a storm
 //	repeat.go               repetitions and retries; stalls.go repeats what failed while the machine stalled
 //	suite.go                runs godog on one target; formatter.go passes its results to the ledger
+//	suite_end.go            what is checked when a scenario has ended
 //	topics.go               lists the topics, and registers their steps with godog
 //	topics_needs.go         reads what the steps of a scenario declare
-//	ledger.go               decides the verdicts; progress.go reports them
+//	ledger.go               asks internal/judge for the verdicts; ledger_entry.go describes the failures
+//	progress.go             reports the verdicts
 //	queue.go                which scenario starts next; pace.go and lateness.go decide how many run at once
 //	client_columns.go       judges client libraries instead of the targets
 //	host.go                 this machine's kernel and processor, for the report

@@ -276,8 +276,11 @@ func (n *fakeNode) moved(key string) string {
 	for _, other := range n.c.nodes {
 		if other.serves(key) {
 			addr := other.Addr()
-			if first := n.c.fake.moved.Add(1) == 1; n.c.lie == "moved-without-port" ||
-				n.c.lie == "first-moved-without-port" && first {
+			first := n.c.fake.moved.Add(1) == 1
+			if n.c.lie == "down-for-others" || (n.c.lie == "down-at-first" && first) {
+				return "-CLUSTERDOWN The cluster is down\r\n"
+			}
+			if n.c.lie == "moved-without-port" || (n.c.lie == "first-moved-without-port" && first) {
 				addr, _, _ = net.SplitHostPort(addr)
 			}
 			return fmt.Sprintf("-MOVED %d %s\r\n", wire.SlotOf(key), addr)

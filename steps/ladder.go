@@ -38,9 +38,12 @@ func Climb(ctx context.Context, o Options) (*reports.Report, error) {
 		case 0: // no scenario with several nodes yet
 			c = examineAll(ctx, &o, plan{chosen: batch, all: p.all, ladder: p.ladder, profiles: p.profiles})[0]
 		case 1:
-			name := c.report.Name
+			name, crashes := c.report.Name, c.report.ProbeFailures
 			c = examineAll(ctx, &o, p)[0]
 			c.report.Name = name // also if the server crashed while joining with several nodes
+			if len(c.report.ProbeFailures) == 0 {
+				c.report.ProbeFailures = crashes
+			}
 		}
 		report.Targets = []reports.Target{c.report}
 		if ctx.Err() != nil || i == 0 && !c.report.Joined {

@@ -1,16 +1,12 @@
 package steps
 
 import (
-	"errors"
-	"fmt"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
-	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
-	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
@@ -29,19 +25,6 @@ type ledger struct {
 
 	mutex   sync.Mutex
 	entries map[string]*entry // by scenario id
-}
-
-// entry is the state of one scenario.
-type entry struct {
-	scenario *catalogue.Scenario
-	result   reports.Result
-	steps    map[string]int // pickle step id to its place in result.Steps
-	settled  int            // steps that godog has reported
-	failed   error          // what ended the scenario
-	crash    string         // of a node, as Cluster.Crash describes it
-	left     error          // what its cluster left behind
-	wire     []reports.Exchange
-	done     bool
 }
 
 func newLedger(target string, chosen catalogue.Catalogue, p *progress) *ledger {
@@ -69,28 +52,23 @@ func (l *ledger) stepTook(s *catalogue.Scenario, step string, d time.Duration) {
 	e.result.Steps[e.steps[step]].DurationMillis = d.Milliseconds()
 }
 
-// endScenario records the World's checks, waits and timeline when its scenario ends, and an invariant that it found
-// broken. It relies on godog calling the After hook before it reports the last step, since settle then closes the
-// entry.
-func (l *ledger) endScenario(w *world.World, views []reports.NodeView, broken error) {
+// endScenario records the World's checks, waits and timeline when its scenario ends. It relies on godog calling the
+// After hook before it reports the last step, since settle then closes the entry.
+func (l *ledger) endScenario(w *world.World, end ending) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	e := l.entries[w.Scenario.ID]
-	e.result.Checks, e.result.Waits, e.result.Nodes, e.result.Writes = w.Checks, w.Waits, views, w.Writes
+	e.result.Checks, e.result.Waits, e.result.Nodes, e.result.Writes = w.Checks, w.Waits, end.views, w.Writes
 	e.result.Policies = w.Policies
-	if len(views) > 0 {
-		e.crash = w.Cluster.Crash()
-	}
 	e.wire, _ = w.Trace.Since(e.result.Started)
 	e.wire = e.wire[max(0, len(e.wire)-failureExchanges):]
 	e.result.Timeline = w.Timeline(e.result.Started)
-	if broken != nil {
-		e.failed = broken
-		step := &reports.Step{Keyword: "After", Text: "the scenario"}
-		if e.result.Wording = broken == error(w.Wording); e.result.Wording {
-			step = &e.result.Steps[w.WordingStep]
+	e.severe = append(e.severe, end.severe...)
+	if end.broken != nil {
+		e.failed, e.failedAt = end.broken, &afterScenario
+		if e.isWording = end.broken == error(w.Wording); e.isWording {
+			e.failedAt = &e.result.Steps[w.WordingStep]
 		}
-		e.result.Failure = e.evidence(step, broken)
 	}
 }
 
@@ -107,8 +85,7 @@ func (l *ledger) settle(s *catalogue.Scenario, step string, verdict reports.Verd
 	if err != nil {
 		at.Error = err.Error()
 		if e.failed == nil {
-			e.failed = err
-			e.result.Failure = e.evidence(at, err)
+			e.failed, e.failedAt = err, at
 		}
 	}
 	e.settled++
@@ -134,21 +111,29 @@ func (l *ledger) decide(s *catalogue.Scenario, verdict reports.Verdict, reason s
 	l.progress.report(e)
 }
 
-// leftBehind turns the verdict of a scenario into a harness error because its cluster could not be cleaned up. If no
-// scenario had the cluster, the first one that ended gets the error. This is the only verdict that may change after it
-// was reported.
+// leftBehind turns the verdict of a scenario into a harness error because its cluster could not be cleaned up.
 func (l *ledger) leftBehind(s *catalogue.Scenario, err error) {
+	l.amend(s, func(e *entry) { e.left = err })
+}
+
+// brokeDown fails a scenario because nodes have crashed or hung after it had given them back.
+func (l *ledger) brokeDown(s *catalogue.Scenario, found []error) {
+	l.amend(s, func(e *entry) { e.severe = append(e.severe, found...) })
+}
+
+// amend adds what was found when a cluster was closed to its last scenario. If none had the cluster, the first one that
+// has started stands in. Only this may change a verdict after it was reported.
+func (l *ledger) amend(s *catalogue.Scenario, change func(*entry)) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	for _, candidate := range l.order {
 		e := l.entries[candidate.ID]
-		if e == nil || s == nil && !e.done || s != nil && s != candidate {
+		if e == nil || len(e.result.Steps) == 0 || (s != nil && s != candidate) {
 			continue
 		}
-		e.left = err
+		change(e)
 		if e.done {
-			e.result.Verdict, e.result.Reason = e.verdict()
-			e.result.Failure = nil
+			l.judge(e)
 		}
 		return
 	}
@@ -172,73 +157,36 @@ func (l *ledger) close(e *entry) {
 	if e.failed != nil && l.isInterrupted != nil && l.isInterrupted() {
 		e.interrupt()
 	}
-	e.result.Verdict, e.result.Reason = e.verdict()
-	if f := (*verdict.Failure)(nil); l.judgesClient && e.result.Verdict == reports.Fail &&
-		!(errors.As(e.failed, &f) && f.OfClient) {
-		e.result.Verdict = reports.Inconclusive
-		e.result.Reason = "the cluster has failed, not the library: " + e.result.Reason
-	}
-	if e.crash != "" && e.result.Verdict == reports.Fail {
-		e.result.Failure.Crash = e.crash
-		e.result.Reason = text.FirstLine(e.crash) + "; " + e.result.Reason
-	}
-	l.profile.Excuse(&e.result)
-	if e.result.Verdict != reports.Fail {
-		e.result.Failure = nil
-	}
-	if e.result.Verdict == reports.Unsupported {
-		e.result.Lacking = lackIn(&e.result, e.failed)
-	}
+	l.judge(e)
 	l.progress.report(e)
 }
 
-// interrupt withdraws what ended the scenario. The signal cancels its requests and reaches its tools too, so the error
-// says nothing about the server.
-func (e *entry) interrupt() {
-	e.failed = verdict.ErrInterrupted
-	for i := range e.result.Steps {
-		if step := &e.result.Steps[i]; step.Error != "" {
-			step.Verdict, step.Error = reports.NotRun, e.failed.Error()
+// judge sets the verdict of a scenario that has ended, and its evidence.
+func (l *ledger) judge(e *entry) {
+	x := &e.result
+	x.Verdict, x.Reason = e.verdict()
+	x.Failure, x.Declared, x.KnownBug, x.Lacking = e.failure(), nil, nil, nil
+	x.Wording = e.isWording && len(e.severe) == 0
+	switch {
+	case x.Verdict == reports.Unsupported:
+		x.Verdict = judge.Decide(x, judge.Excuse{Kind: judge.Unsupported}).Verdict
+	case x.Verdict == reports.Inconclusive:
+		x.Verdict = judge.Decide(x, judge.Excuse{Kind: judge.TooLate}).Verdict
+	case x.Verdict == reports.Fail && l.judgesClient && !e.isOfClient():
+		x.Verdict = judge.Decide(x, judge.Excuse{Kind: judge.NotOfClient}).Verdict
+	case x.Failure != nil && (e.left == nil || len(e.severe) > 0):
+		x.Verdict = reports.Fail
+	}
+	if x.Failure != nil && x.Verdict != reports.HarnessError {
+		x.Reason = reasonOf(x.Failure)
+		if l.judgesClient && !e.isOfClient() {
+			x.Reason = "the cluster has failed, not the library: " + x.Reason
 		}
 	}
-}
-
-func (e *entry) verdict() (reports.Verdict, string) {
-	if e.left != nil {
-		return reports.HarnessError, e.left.Error()
+	if x.Verdict == reports.Unsupported {
+		x.Lacking = lackIn(e.failed)
 	}
-	if e.failed != nil {
-		verdict := verdict.Of(e.failed)
-		return verdict, e.failed.Error()
-	}
-	for _, step := range e.result.Steps {
-		if step.Verdict != reports.Pass {
-			return reports.HarnessError, fmt.Sprintf("the step %q has not run, and nothing says why", step.Text)
-		}
-	}
-	if e.result.Checks == 0 {
-		return reports.HarnessError, "the scenario checked nothing"
-	}
-	return reports.Pass, ""
-}
-
-// evidence describes a failed check for the report.
-func (e *entry) evidence(step *reports.Step, err error) *reports.Failure {
-	f := &reports.Failure{Step: step.Keyword + " " + step.Text, Message: err.Error(), Exchanges: e.wire}
-	f.AtMillis = time.Since(e.result.Started).Milliseconds()
-	var broken *verdict.Violation
-	if errors.As(err, &broken) {
-		f.Node, f.Rule = broken.Node, broken.Rule
-	}
-	var seen *verdict.Failure
-	if errors.As(err, &seen) {
-		f.Step, _, _ = strings.Cut(f.Step, "\n") // the failure names the row of the table
-		f.Expected, f.Got, f.Node, f.Request = seen.Want, seen.ShownGot(), seen.Node, seen.Asked
-		if !seen.At.IsZero() {
-			f.AtMillis = seen.At.Sub(e.result.Started).Milliseconds()
-		}
-	}
-	return f
+	l.profile.Excuse(x)
 }
 
 // results returns the results in the order of the features.

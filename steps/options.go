@@ -72,6 +72,9 @@ type Options struct {
 	Recheck int
 	// Once disables the retries after a stall of this machine, for callers that retry themselves.
 	Once bool
+	// OrderlyShutdown stops the nodes with SIGTERM after each scenario instead of reusing or killing them, so that a
+	// sanitizer or Valgrind can report leaks.
+	OrderlyShutdown bool
 	// Shuffle runs the scenarios in a random order that depends on Seed.
 	Shuffle bool
 	Seed    uint64
@@ -125,6 +128,9 @@ type plan struct {
 func (o *Options) plan() (p plan, err error) {
 	if o.NodeTimeout < 0 {
 		return p, &UsageError{Reason: fmt.Sprintf("the node timeout must not be negative: %v", o.NodeTimeout)}
+	}
+	if o.OrderlyShutdown && slices.ContainsFunc(o.Targets, func(t target.Target) bool { return t.Kind() == "addr" }) {
+		return p, &UsageError{Reason: "--orderly-shutdown is for nodes that the run starts, not for a running cluster"}
 	}
 	if p.libraries, err = o.libraries(); err != nil {
 		return p, err

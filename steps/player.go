@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
@@ -20,7 +21,8 @@ type Played = record.Played
 type Player struct {
 	options   Options
 	candidate *candidate
-	stalls    stalls
+	stalls    *stalls
+	bugs      knownbug.Set
 }
 
 // NewPlayer examines the only target of o for what the scenarios of a sample feature need. The features of o only
@@ -35,10 +37,12 @@ func NewPlayer(ctx context.Context, o Options, sample string) (*Player, error) {
 		return nil, err
 	}
 	c := examineAll(ctx, &o, plan)[0]
-	p := &Player{options: o, candidate: c, stalls: stalls{
-		limit: c.nodeTimeout / harmfulLateness, lateness: latenessOf(c.target), forming: o.timeToForm(c.nodeTimeout)}}
-	go p.stalls.watch(ctx)
-	return p, nil
+	bugs, err := knownbug.Read(o.Features)
+	if err != nil {
+		return nil, err
+	}
+	return &Player{options: o, candidate: c, stalls: watchStalls(ctx, c, &o),
+		bugs: bugs.Of(c.release.Server, c.release.Version)}, nil
 }
 
 // playedFile is the name that a Player gives each feature.
@@ -55,14 +59,17 @@ func (p *Player) Lacks(ability string) string {
 
 // KnownFault returns the fault for which the target's release fails a scenario of the suite, or nil.
 func (p *Player) KnownFault(id string) *reports.Declared {
-	failed := reports.Result{Case: id, Verdict: reports.Fail}
+	if known := p.bugs.In(id); known != nil {
+		return known.Declared()
+	}
+	failed := reports.Result{Case: id, Verdict: reports.Fail} // a Fault of the profile needs no symptom
 	p.candidate.profile.Excuse(&failed)
 	return failed.Declared
 }
 
 // Play runs a feature with one scenario, once. The target must have joined.
 func (p *Player) Play(ctx context.Context, feature string, recorded bool) (*Played, error) {
-	o, played := p.options, &Played{}
+	o, played := p.options, &Played{KnownBugs: p.bugs}
 	o.Features = catalogue.OwnFeature(playedFile, feature, o.Features)
 	o.observe = func(all []record.Observation) { played.Observed = all }
 	if recorded {
@@ -82,6 +89,6 @@ func (p *Player) Play(ctx context.Context, feature string, recorded bool) (*Play
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("the feature has %d results, not one", len(report.Results)))
 	}
 	p.stalls.measure() // the scenario may have ended during a measurement
-	played.Report, played.Stalled = report, p.stalls.mayHaveCaused(&report.Results[0])
+	played.Report, played.Stalled = report, p.stalls.during(&report.Results[0])
 	return played, nil
 }

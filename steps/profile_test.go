@@ -8,7 +8,10 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/judge"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
@@ -113,7 +116,7 @@ func TestCatalogueProfileOfMix(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := known.Nearest(target.Description{Server: "clusterspec+valkey", Version: "1.2.0+9.1.0", Level: "7.2.0"})
-	for _, id := range []string{"failure/manual/5", "redirection/moved/7", "setup/nodesconf/2"} {
+	for _, id := range []string{"failure/manual/5", "redirection/moved/7"} {
 		r := reports.Result{Case: id, Verdict: reports.Fail}
 		absent, instead := p.For(id)
 		p.Excuse(&r)
@@ -129,11 +132,61 @@ func TestCatalogueProfileOfMix(t *testing.T) {
 
 	// Both kinds have the profile of 7.0 here, and one of them its faults.
 	p = known.Nearest(target.Description{Server: "redis+clusterspec", Version: "7.0.15+1.2.0", Level: "7.0.15"})
-	r = reports.Result{Case: "failure/blank/2", Verdict: reports.Fail}
+	r = electedWithoutData()
 	p.Excuse(&r)
 	if r.Verdict != reports.Deviation {
 		t.Errorf("%s: %s, want %s", r.Case, r.Verdict, reports.Deviation)
 	}
+}
+
+// electedWithoutData is a result with a known bug of Redis.
+func electedWithoutData() reports.Result {
+	return reports.Result{Case: "failure/blank/2", Verdict: reports.Fail, Failure: &reports.Failure{
+		Step: "Then for 3 node timeouts node B1 is a replica", Class: reports.ClassWrongReply, Value: "primary"}}
+}
+
+// TestKnownBugsNameTheirSteps checks that each symptom has a step of its scenarios, and says which one if there are
+// several alike.
+func TestKnownBugsNameTheirSteps(t *testing.T) {
+	cases, err := List(Options{Features: features.FS})
+	if err != nil {
+		t.Fatal(err)
+	}
+	list, err := knownbug.Read(features.FS)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, b := range list.Bugs {
+		if b.Title == "" || b.Because == "" || b.Source == "" {
+			t.Errorf("%s needs a title, a cause and a source", b.Name)
+		}
+		for _, id := range b.IDs() {
+			if !slices.ContainsFunc(cases, func(c reports.Case) bool { return strings.HasPrefix(c.ID+"/", id+"/") }) {
+				t.Errorf("%s: there is no scenario %s", b.Name, id)
+			}
+		}
+		for _, s := range b.Scenarios {
+			for _, c := range cases {
+				if !s.IsIn(c.ID) || s.Step == "" {
+					continue
+				}
+				alike := countSteps(c, s.Step)
+				isAmbiguous := alike > 1 && s.Occurrence == 0 && s.Request == "" && !strings.Contains(s.Step, "*")
+				if alike < max(1, s.Occurrence) || isAmbiguous {
+					t.Errorf("%s: %s has the step %q %d times", b.Name, c.ID, s.Step, alike)
+				}
+			}
+		}
+	}
+}
+
+func countSteps(c reports.Case, pattern string) (n int) {
+	for _, step := range c.Steps {
+		if judge.Matches(pattern, keyword.ReplaceAllString(text.FirstLine(step), "")) {
+			n++
+		}
+	}
+	return n
 }
 
 // TestCatalogueFaultsOfRedis expects that a server compatible with Redis 7.2 is not excused for the faults of Redis
@@ -144,7 +197,7 @@ func TestCatalogueFaultsOfRedis(t *testing.T) {
 		t.Fatal(err)
 	}
 	for server, want := range map[string]reports.Verdict{"redis": reports.Deviation, "acme": reports.Fail} {
-		r := reports.Result{Case: "setup/nodesconf/6", Verdict: reports.Fail}
+		r := electedWithoutData()
 		known.Nearest(target.Description{Server: server, Version: "7.2.0", Level: "7.2.0"}).Excuse(&r)
 		if r.Verdict != want {
 			t.Errorf("%s: %s, want %s", server, r.Verdict, want)

@@ -7,27 +7,27 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
-	"github.com/clusterspec/clusterspec/steps/internal/topic/driven"
 )
 
 // mergeRuns merges a scenario's results of several runs into one. Equal verdicts stay; a scenario that both passed and
-// failed is flaky, and the reason says how often it passed. The evidence is that of the first run that did not pass;
-// the waits are those of all runs.
+// failed is flaky, and the reason says how often it passed. The evidence is that of the first of the worst runs; the
+// waits are those of all runs.
 func mergeRuns(runs []reports.Result) reports.Result {
-	one, passed := runs[0], 0
+	one := slices.MaxFunc(runs, func(a, b reports.Result) int { return gravity(&a) - gravity(&b) })
+	passed, stalled := 0, 0
 	for _, r := range runs {
-		if r.Verdict == reports.Pass {
+		stalled += r.Stalled
+		if hasPassed(r) {
 			passed++
-		} else if one.Verdict == reports.Pass {
-			one = r
 		}
 	}
 	if len(runs) == 1 {
 		return one
 	}
-	one.Runs, one.Passed = len(runs), passed
+	one.Runs, one.Passed, one.Stalled = len(runs), passed, stalled
 	one.Unpassed = slices.DeleteFunc(slices.Clone(runs), hasPassed)
 	one.Waits, one.Policies = mergeWaits(runs), mergePolicies(runs)
 	if passed > 0 && passed < len(runs) {
@@ -35,6 +35,16 @@ func mergeRuns(runs []reports.Result) reports.Result {
 		one.Verdict = reports.Flaky
 	}
 	return one
+}
+
+// gravity orders the results of a scenario, so that an excused run hides no other.
+func gravity(r *reports.Result) int {
+	order := []reports.Verdict{reports.Pass, reports.Unsupported, reports.Deviation, reports.NotRun,
+		reports.Inconclusive, reports.HarnessError, reports.Fail}
+	if r.Verdict == reports.Fail && judge.IsSevere(r) {
+		return len(order)
+	}
+	return slices.Index(order, r.Verdict)
 }
 
 func hasPassed(r reports.Result) bool { return r.Verdict == reports.Pass }
@@ -63,21 +73,13 @@ func runRepeatedly(
 ) []reports.Result {
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
-	var stalls stalls
+	stalls := &stalls{}
 	if !o.Once {
-		stalls.limit, stalls.lateness = c.nodeTimeout/harmfulLateness, o.lateness
-		if c.library != nil {
-			stalls.explains = driven.DependsOnTime
-		}
-		if o.lateness == nil {
-			stalls.lateness = latenessOf(c.target)
-		}
-		stalls.forming = o.timeToForm(c.nodeTimeout)
-		go stalls.watch(watching)
+		stalls = watchStalls(watching, c, o)
 	}
 	runs := map[string][]reports.Result{}
 	run := func(chosen catalogue.Catalogue) {
-		settled := rerunStalled(chosen, &stalls, func(chosen catalogue.Catalogue, again int) []reports.Result {
+		settled := rerunStalled(chosen, stalls, func(chosen catalogue.Catalogue, again int) []reports.Result {
 			if again > 0 {
 				p.expect(len(chosen))
 			}

@@ -100,3 +100,14 @@ func TestRecheckFindsARace(t *testing.T) {
 		t.Errorf("%s: %s", x.Verdict, x.Reason)
 	}
 }
+
+// TestAnExcusedRunHidesNoOther also expects that the retries of all runs are counted.
+func TestAnExcusedRunHidesNoOther(t *testing.T) {
+	crash := reports.Result{Verdict: reports.Fail, Failure: &reports.Failure{Class: reports.ClassCrash}}
+	for _, first := range []reports.Verdict{reports.Deviation, reports.Unsupported, reports.Fail} {
+		merged := mergeRuns([]reports.Result{{Verdict: first, Stalled: 1}, crash})
+		if merged.Verdict != reports.Fail || merged.Failure != crash.Failure || merged.Stalled != 1 {
+			t.Errorf("%s, then a crash: %+v", first, merged)
+		}
+	}
+}

@@ -6,13 +6,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
 
-// If this machine stalls, nodes answer late and their peers suspect them. A failure at that time says nothing about the
-// server, so the scenario is repeated, and the report says so. A scenario that fails every time counts as failed.
-// One that has missed a window of time is repeated too, and stays inconclusive if it always does.
+// If this machine stalls, nodes answer late and their peers suspect them. A failure that depends on time then says
+// nothing about the server, so the scenario is repeated, and the report says so. A scenario that fails every time counts
+// as failed. One that has missed a window of time is repeated too, and stays inconclusive if it always does.
 
 // maxStallRetries limits how often a scenario is repeated after a stall.
 const maxStallRetries = 2
@@ -26,16 +27,31 @@ const slowMeasurements = 8
 
 // stalls records when this machine stalled.
 type stalls struct {
-	limit    time.Duration
-	lateness func() time.Duration // nil: stalls are ignored
-	forming  time.Duration        // how long before a scenario its cluster may start to form
-
-	// explains reports whether a stall can cause a failure that expected this; nil: any.
-	explains func(expected []string) bool
+	limit     time.Duration
+	lateness  func() time.Duration // nil: stalls are ignored
+	forming   time.Duration        // how long before a scenario its cluster may start to form
+	aftermath time.Duration        // how long after a stall nodes may still suspect each other
 
 	mutex  sync.Mutex
-	ends   []time.Time     // in order
+	spans  []span
 	recent []time.Duration // the last measurements
+}
+
+type span struct{ from, to time.Time }
+
+// aftermathTimeouts is how many node timeouts a cluster needs to get over a stall: a primary stays marked as failed for
+// two, and waits one more before it serves.
+const aftermathTimeouts = 3
+
+// watchStalls records the stalls that affect a target until ctx ends.
+func watchStalls(ctx context.Context, c *candidate, o *Options) *stalls {
+	s := &stalls{limit: c.nodeTimeout / harmfulLateness, lateness: o.lateness, forming: o.timeToForm(c.nodeTimeout),
+		aftermath: aftermathTimeouts * c.nodeTimeout}
+	if s.lateness == nil {
+		s.lateness = latenessOf(c.target)
+	}
+	go s.watch(ctx)
+	return s
 }
 
 // watch records stalls until ctx ends.
@@ -58,26 +74,37 @@ func (s *stalls) measure() {
 		sum += min(d, s.limit)
 	}
 	if late > s.limit || sum > 2*s.limit {
-		s.ends = append(s.ends, time.Now())
+		// Each measurement takes its interval besides the lateness.
+		lasted := max(late, sum) + slowMeasurements*latenessInterval
+		s.spans = append(s.spans, span{time.Now().Add(-lasted), time.Now()})
 	}
 }
 
-// since reports whether the machine has stalled after t.
-func (s *stalls) since(t time.Time) bool {
+// between reports whether the machine has stalled in a span of time.
+func (s *stalls) between(from, to time.Time) bool {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return len(s.ends) > 0 && s.ends[len(s.ends)-1].After(t)
+	return slices.ContainsFunc(s.spans, func(stall span) bool { return stall.to.After(from) && stall.from.Before(to) })
 }
 
-// mayHaveCaused reports whether the machine stalled while a scenario failed, or while its cluster failed to form.
-func (s *stalls) mayHaveCaused(r *reports.Result) bool {
+// during reports whether the machine stalled while a scenario failed, or while its cluster failed to form.
+func (s *stalls) during(r *reports.Result) bool {
 	switch {
-	case len(r.Steps) == 0, s.explains != nil && r.Failure != nil && !s.explains(r.Failure.Expected):
+	case len(r.Steps) == 0:
 		return false
 	case r.Checks == 0 && (r.Verdict == reports.Fail || r.Verdict == reports.HarnessError):
-		return s.since(r.Started.Add(-s.forming))
+		return s.between(r.Started.Add(-s.forming), endOf(r))
 	}
-	return r.Verdict == reports.Fail && s.since(r.Started)
+	return r.Verdict == reports.Fail && s.between(r.Started.Add(-s.aftermath), endOf(r))
+}
+
+func endOf(r *reports.Result) time.Time {
+	return r.Started.Add(time.Duration(r.DurationMillis+1) * time.Millisecond)
+}
+
+// mayHaveCaused reports whether a stall excuses a result.
+func (s *stalls) mayHaveCaused(r *reports.Result) bool {
+	return s.during(r) && judge.Decide(r, judge.Excuse{Kind: judge.Stall}).IsExcused()
 }
 
 // rerunStalled runs scenarios and returns the last result of each. It repeats those that failed while the machine

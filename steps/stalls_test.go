@@ -12,7 +12,7 @@ import (
 func TestStallsRepeatFailures(t *testing.T) {
 	stalled := func() time.Duration { time.Sleep(time.Millisecond); return time.Second }
 	o := Options{IDs: []string{"a/write", "a/moved"}, lateness: stalled}
-	for _, r := range run(t, o, "first-moved-without-port").Results {
+	for _, r := range run(t, o, "down-at-first").Results {
 		again := 0
 		if r.Case == "a/moved/1" {
 			again = 1
@@ -22,9 +22,27 @@ func TestStallsRepeatFailures(t *testing.T) {
 				r.StalledReason, again)
 		}
 	}
-	always := run(t, Options{IDs: []string{"a/moved"}, lateness: stalled}, "moved-without-port").Results[0]
+	always := run(t, Options{IDs: []string{"a/moved"}, lateness: stalled}, "down-for-others").Results[0]
 	if always.Verdict != reports.Fail || always.Stalled != maxStallRetries || always.Failure == nil {
 		t.Errorf("%s after %d tries before", always.Verdict, always.Stalled)
+	}
+}
+
+// TestStallsExcuseNoWrongAnswer expects that no stall explains a malformed reply or a key that is gone.
+func TestStallsExcuseNoWrongAnswer(t *testing.T) {
+	stalled := func() time.Duration { time.Sleep(time.Millisecond); return time.Second }
+	for lie, c := range map[string]struct {
+		id    string
+		class reports.Class
+	}{
+		"first-moved-without-port": {"a/moved", reports.ClassWrongReply},
+		"forgets-values":           {"a/write", reports.ClassWrongData},
+		"logs-a-crash":             {"a/write", reports.ClassCrash},
+	} {
+		r := run(t, Options{IDs: []string{c.id}, lateness: stalled}, lie).Results[0]
+		if r.Verdict != reports.Fail || r.Stalled != 0 || r.Failure.Class != c.class {
+			t.Errorf("%s: %s after %d tries before: %+v", lie, r.Verdict, r.Stalled, r.Failure)
+		}
 	}
 }
 
@@ -46,7 +64,7 @@ func TestSlowMachineCountsAsStall(t *testing.T) {
 		for range 10 * slowMeasurements {
 			s.measure()
 		}
-		if got := s.since(time.Time{}); got != want {
+		if got := s.between(time.Time{}, time.Now()); got != want {
 			t.Errorf("always %s late: stalled is %t", late, got)
 		}
 	}
@@ -63,7 +81,7 @@ func TestQueueing(t *testing.T) {
 		for range slowMeasurements {
 			s.measure()
 		}
-		if s.since(time.Time{}) != stalled || (late > DefaultNodeTimeout/harmlessLateness) != stalled {
+		if s.between(time.Time{}, time.Now()) != stalled || (late > DefaultNodeTimeout/harmlessLateness) != stalled {
 			t.Errorf("%q: threads wait for %v, and the machine has stalled: %v", stat, late, !stalled)
 		}
 	}

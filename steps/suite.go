@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -17,8 +16,6 @@ import (
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/driver"
-	"github.com/clusterspec/clusterspec/steps/internal/invariant"
-	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
@@ -76,8 +73,7 @@ func runOnTarget(ctx context.Context, c *candidate, chosen catalogue.Catalogue, 
 	s.pool = cluster.NewPool(cluster.PoolOptions{
 		Target: c.target, NodeTimeout: c.nodeTimeout, FormLimit: o.timeToForm(c.nodeTimeout), AtOnce: atOnce.least,
 		Exists: c.exists, Allowed: o.permission(), Records: o.Record != nil, OnLeftover: l.leftBehind,
-		Missing: c.missing,
-		Wording: &c.wording,
+		OnBreakdowns: l.brokeDown, Missing: c.missing, Wording: &c.wording,
 	}, runnable)
 	defer s.pool.Close()
 	s.run(ctx, c.report.Name, o.Features, runnable)
@@ -180,31 +176,4 @@ func (s *suite) newWorld(ctx context.Context, chosen *catalogue.Scenario) *world
 		_, o.Shares = permissionToFit(chosen)
 	}
 	return world.New(ctx, o)
-}
-
-// end checks the invariants, records the scenario and releases what it had.
-func (s *suite) end(w *world.World, err error) {
-	w.EndSteps()
-	var broken error
-	if err == nil && s.library == nil {
-		if broken = invariant.Check(w); broken == nil && w.Wording != nil {
-			broken = w.Wording
-		}
-	}
-	// A failure may leave damage that no check sees. After CONFIG REWRITE, a restart would read the scenario's options.
-	if broken != nil || verdict.Of(err) == reports.Fail || slices.Contains(w.Scenario.Needs, "config-file") {
-		w.Reusable = false
-	}
-	var views []reports.NodeView
-	if (err != nil || broken != nil) && w.Cluster != nil {
-		views = w.Cluster.Evidence()
-	}
-	s.ledger.endScenario(w, views, broken)
-	if s.options.observe != nil {
-		s.options.observe(w.Observed)
-	}
-	if s.options.Record != nil {
-		s.options.Record(w.Recording(err != nil))
-	}
-	w.Close()
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/secure"
@@ -20,6 +21,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/controller"
 	"github.com/clusterspec/clusterspec/steps/internal/topic/tool"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // abilities maps the names of @needs: tags to functions that check a started node. Each returns what is missing, or "".
@@ -88,7 +90,7 @@ func startupChecks() []startupCheck {
 }
 
 // start starts a node with the topology and stops it.
-func (t startupCheck) start(ctx context.Context, of target.Target) error {
+func (t startupCheck) start(ctx context.Context, of target.Target, failures *probeFailures) error {
 	if t.secured {
 		kit, err := secure.NewKit(secure.Means{TLS: true, Auth: true})
 		if err != nil {
@@ -99,18 +101,22 @@ func (t startupCheck) start(ctx context.Context, of target.Target) error {
 	}
 	cluster, err := cluster.StartNodes(ctx, of, t.topology)
 	if err != nil {
+		failures.addAll(t.abilities[0], verdict.BreakdownsIn(err))
 		return err
 	}
 	if t.try != nil {
 		err = t.try(ctx, cluster.Nodes()[0])
+	}
+	if !t.topology.OwnDisks && !target.IsExisting(cluster) { // a full disk may end a node
+		failures.inspect(target.Reaching(ctx, of), t.abilities[0], cluster)
 	}
 	return errors.Join(err, cluster.Close())
 }
 
 // missingAtStart runs the startupChecks for the needed abilities, and returns the missing ones with the reason. The
 // target has started a plain node before, so a failure here is due to the special requirement.
-func missingAtStart(
-	ctx context.Context, t target.Target, options map[string]string, needed map[string]bool,
+func (c *candidate) missingAtStart(
+	ctx context.Context, options map[string]string, needed map[string]bool,
 ) map[string]string {
 	all := slices.DeleteFunc(startupChecks(), func(check startupCheck) bool {
 		return !slices.ContainsFunc(check.abilities, func(name string) bool { return needed[name] })
@@ -120,7 +126,7 @@ func missingAtStart(
 	for i, check := range all {
 		check.topology.Nodes, check.topology.Options = 1, cluster.MergeOptions(options, check.topology.Options)
 		trying.Go(func() {
-			errs[i] = check.start(ctx, t)
+			errs[i] = check.start(ctx, c.target, c.crashes)
 		})
 	}
 	trying.Wait()
@@ -349,12 +355,16 @@ func missingAbilities(ctx context.Context, n *probedNode) (map[string]string, er
 	}
 	missing := map[string]string{}
 	for name, lacks := range abilities() {
+		began := time.Now()
 		reason := lacks(ctx, n.Node)
+		if reason != "" && time.Since(began) >= cluster.AskLimit { // a stall must not switch scenarios off
+			reason = lacks(ctx, n.Node)
+		}
 		if reason == "" {
 			continue
 		}
 		missing[name] = reason
-		if err := n.revive(ctx); err != nil {
+		if err := n.revive(ctx, name); err != nil {
 			return nil, err
 		}
 	}

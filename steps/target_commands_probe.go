@@ -36,6 +36,7 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 		return err
 	}
 	defer func() { err = errors.Join(err, started.Close()) }()
+	defer c.crashes.inspect(ctx, meetCommand, started)
 	a, b := started.Nodes()[0], started.Nodes()[1]
 	other := &cluster.Member{Node: b}
 	// some servers join the bus only after the first request

@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
@@ -28,14 +30,15 @@ type candidate struct {
 	library         *driver.Library // that is judged on the target; nil: the target itself is
 	report          reports.Target
 	profile         *catalogue.Profile // its server's differences; nil: none are known
+	release         target.Description // whose known bugs apply
 	level           string             // the Redis version it is compatible with, for @since: tags, or ""
 	missing         map[string]string  // abilities it lacks, with the reason
 	pauseRefused    bool               // its nodes can be paused, but not on this machine
 	missingCommands map[string]string  // missing commands, with its replies
 	wording         verdict.Wording    // how it refuses them
-	crashes         []string           // on commands that were probed
-	static          bool               // its nodes get their topology when they start
-	exists          bool               // the harness did not start it
+	crashes         *probeFailures
+	static          bool // its nodes get their topology when they start
+	exists          bool // the harness did not start it
 	nodeTimeout     time.Duration
 }
 
@@ -44,7 +47,7 @@ const examineLimit = 5 * time.Minute
 
 // examineTarget finds out which server a target is and what it supports, and checks that it can fail a check.
 func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *candidate {
-	c := &candidate{target: t,
+	c := &candidate{target: t, crashes: &probeFailures{},
 		report: reports.Target{Name: t.Spec(), Spec: t.Spec(), Kind: t.Kind(), Required: o.Require}}
 	ctx, cancel := context.WithTimeout(target.Reaching(ctx, t), examineLimit)
 	defer cancel()
@@ -64,7 +67,8 @@ func examineTarget(ctx context.Context, t target.Target, o *Options, p plan) *ca
 			c.report.Leave = o.permission().String()
 		}
 		c.report.Name = nameOf(t, c.report)
-		c.report.Reason = strings.TrimSpace(strings.Join(append(c.crashes, c.report.Reason), "\n"))
+		c.report.ProbeFailures = c.crashes.all
+		c.report.Reason = strings.TrimSpace(c.crashes.String() + c.report.Reason)
 	}
 	return c
 }
@@ -79,8 +83,12 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	defer func() { err = errors.Join(err, started.Close()) }()
 	c.exists = target.IsExisting(started)
 	node := started.Nodes()[0]
-	probed := &probedNode{Node: node}
-	defer func() { c.crashes = probed.crashes }()
+	probed := &probedNode{Node: node, failures: c.crashes}
+	defer func() {
+		if err == nil && !c.exists && !probed.wasRestarted {
+			c.crashes.inspect(ctx, "commands", started)
+		}
+	}()
 	if reply, err := probed.ask(ctx, "CLUSTER", "MYID"); err != nil {
 		return target.Unanswered(err)
 	} else if err := target.Refusal(node.Addr(), reply); err != nil {
@@ -125,10 +133,10 @@ func (c *candidate) examine(ctx context.Context, o *Options, p plan) (err error)
 	if !c.exists || !o.Destructive {
 		c.nodeTimeout = cluster.NodeTimeoutOf(ctx, node, c.nodeTimeout)
 	}
-	if err := probed.revive(ctx); err != nil {
+	if err := probed.revive(ctx, "commands"); err != nil {
 		return err
 	}
-	if slices.Contains(probed.crashed, "INFO") {
+	if c.crashes.has("INFO") {
 		return nil // it cannot say which server it is
 	}
 	return c.describe(ctx, node, o.Profile, p.profiles)
@@ -152,7 +160,7 @@ func (c *candidate) neededAbilities(chosen catalogue.Catalogue, o *Options) map[
 func (c *candidate) tryAbilities(
 	ctx context.Context, node target.Node, options map[string]string, needed map[string]bool,
 ) error {
-	maps.Copy(c.missing, missingAtStart(ctx, c.target, options, needed))
+	maps.Copy(c.missing, c.missingAtStart(ctx, options, needed))
 	if !needed["pause"] || c.exists {
 		return nil
 	}
@@ -186,9 +194,17 @@ func (c *candidate) describe(
 	if c.profile, err = known.Named(forced); err != nil {
 		return err
 	}
-	if c.profile != nil {
-		c.level = c.profile.Like
-	} else if c.profile = known.Nearest(d); c.profile == nil {
+	c.release = d
+	if c.profile == nil {
+		c.profile = known.Nearest(d)
+	} else {
+		if d.Server != c.profile.Server || d.Version == knownbug.Unreleased { // the profile says which release it is
+			c.release = target.Description{Server: c.profile.Server,
+				Version: cmp.Or(knownbug.VersionIn(c.profile.Checked), c.profile.Version)}
+		}
+		c.level, c.profile = c.profile.Like, catalogue.Profiles{c.profile}.Nearest(c.release)
+	}
+	if c.profile == nil {
 		return nil
 	}
 	c.report.Profile, c.report.Reason = c.profile.Name, c.profile.Beyond(d)

@@ -39,14 +39,14 @@ func (c *candidate) findPremises(ctx context.Context, n *probedNode, options map
 			return err
 		}
 		if greeting.isOfRedis() { // its frames carry epochs and votes; only the commands are still to be written
-			return n.revive(ctx)
+			return n.revive(ctx, "commands")
 		}
 		c.noteMissing(cluster.RedisBus, greeting.whyForeign())
 		c.noteMissing("proxy", greeting.whyUncuttable())
 	}
 	c.noteMissing(cluster.ConfigEpochs, noEpochs)
 	c.noteMissing(cluster.Elections, noElections)
-	return n.revive(ctx)
+	return n.revive(ctx, "commands")
 }
 
 // overrule treats the premises that the user rules out as absent.

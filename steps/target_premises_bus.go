@@ -58,6 +58,7 @@ func (c *candidate) busGreeting(ctx context.Context, options map[string]string) 
 		return greeting{}, nil // its nodes cannot reach the harness, which the abilities puppet and proxy report
 	}
 	defer func() { err = errors.Join(err, started.Close()) }()
+	defer c.crashes.inspect(ctx, meetCommand, started)
 	port, err := target.ReservePort()
 	if err != nil {
 		return greeting{}, err

@@ -99,9 +99,12 @@ func (c *candidate) lackOf(s *catalogue.Scenario, reason string) *reports.Lack {
 }
 
 // lackIn returns the lack that made a scenario unsupported.
-func lackIn(x *reports.Result, err error) *reports.Lack {
-	if command := x.WaitsFor(); command != "" {
-		return &reports.Lack{Of: reports.LackServer, Name: command}
+func lackIn(err error) *reports.Lack {
+	if missing, is := errors.AsType[*verdict.MissingCommand](err); is {
+		return &reports.Lack{Of: reports.LackServer, Name: missing.Command}
+	}
+	if failed, is := errors.AsType[*verdict.Failure](err); is && failed.Absent != "" {
+		return &reports.Lack{Of: reports.LackServer, Name: failed.Absent}
 	}
 	if l := (*verdict.LackError)(nil); errors.As(err, &l) {
 		return &l.Lack

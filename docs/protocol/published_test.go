@@ -16,6 +16,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/docs/protocol/internal/published"
 	"github.com/clusterspec/clusterspec/features"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/catalogue"
 )
@@ -33,18 +34,22 @@ func TestPublishedIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	bugs, err := knownbug.Read(features.FS)
+	if err != nil {
+		t.Fatal(err)
+	}
 	var runs []*reports.Report
 	for _, name := range []string{"versions", "conformance"} {
 		runs = append(runs, readPublished(t, name+"/report.json.gz", reports.ReadJSON))
 	}
-	text := encode(t, digestOf(runs, profiles, readPublished(t, "defects.json", reports.ReadDefectsJSON)))
+	text := encode(t, digestOf(runs, profiles, bugs, readPublished(t, "defects.json", reports.ReadDefectsJSON)))
 	if *update {
 		if err := os.WriteFile(digestFile, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if kept, err := os.ReadFile(digestFile); err != nil || string(kept) != text {
-		t.Errorf("%s does not match reports/published and features/profiles.yaml: "+
+		t.Errorf("%s does not match reports/published and features/*.yaml: "+
 			"run go test ./docs/protocol -run Published -update", digestFile)
 	}
 }
@@ -65,8 +70,8 @@ func TestDigestKeepsTheWorstResult(t *testing.T) {
 		{Case: "new", Target: "a", Verdict: reports.Unsupported, Lacking: &reports.Lack{Of: reports.LackVersion}},
 		{Case: "tool", Target: "a", Verdict: reports.Unsupported, Lacking: &reports.Lack{Of: reports.LackMachine}},
 	}}
-	profiles := catalogue.Profiles{{Server: "redis", Version: "7.0"}, {Server: "valkey", Version: "8.0"}}
-	d := digestOf([]*reports.Report{run}, profiles, &reports.DefectTable{})
+	profiles := catalogue.Profiles{{Name: "a", Server: "redis", Version: "7.0"}, {Server: "valkey", Version: "8.0"}}
+	d := digestOf([]*reports.Report{run}, profiles, nil, &reports.DefectTable{})
 	got, want := fmt.Sprint(d.Servers, d.Results), "[Redis 7.0.15 Valkey 8.0] map[flaky:F- good:P- new:U-]"
 	if got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -87,12 +92,18 @@ func readPublished[T any](t *testing.T, name string, read func(io.Reader) (T, er
 	return content
 }
 
-func digestOf(runs []*reports.Report, profiles catalogue.Profiles, defects *reports.DefectTable) *published.Digest {
+func digestOf(
+	runs []*reports.Report, profiles catalogue.Profiles, bugs *knownbug.List, defects *reports.DefectTable,
+) *published.Digest {
 	d := &published.Digest{Results: map[string]string{}}
 	releases := releasesOf(runs, profiles)
 	for i, r := range releases {
-		d.Servers = append(d.Servers, productNames[r.Server]+" "+r.Version)
-		addDifferences(d, i, profiles.Nearest(r))
+		d.Servers = append(d.Servers, knownbug.ProductName(r.Server)+" "+r.Version)
+		differences := slices.Clone(profiles.Nearest(r).Differs)
+		for _, b := range bugs.Of(r.Server, r.Version) {
+			differences = append(differences, catalogue.Difference{IDs: b.IDs(), Fault: b.Title})
+		}
+		addDifferences(d, i, differences)
 	}
 	for _, run := range runs {
 		d.Dates = append(d.Dates, run.Started.UTC().Format(time.DateOnly))
@@ -107,25 +118,19 @@ func digestOf(runs []*reports.Report, profiles catalogue.Profiles, defects *repo
 }
 
 // products are the servers that count as releases, in the order in which they are shown.
-var (
-	products     = []string{"redis", "valkey", "keydb"}
-	productNames = map[string]string{"redis": "Redis", "valkey": "Valkey", "keydb": "KeyDB"}
-)
-
-// unreleased is the version of a server that was built from its development branch.
-const unreleased = "255.255.255"
+var products = []string{"redis", "valkey", "keydb"}
 
 // releasesOf returns the released servers of the runs, and one for each profile that none of them has.
 func releasesOf(runs []*reports.Report, profiles catalogue.Profiles) (all []target.Description) {
 	for _, run := range runs {
 		for _, t := range run.Targets {
-			if t.Joined && t.Version != unreleased && slices.Contains(products, t.Server) {
+			if t.Joined && t.Version != knownbug.Unreleased && slices.Contains(products, t.Server) {
 				all = append(all, target.Description{Server: t.Server, Version: t.Version})
 			}
 		}
 	}
 	for _, p := range profiles {
-		if !slices.ContainsFunc(all, func(r target.Description) bool { return profiles.Nearest(r) == p }) {
+		if !slices.ContainsFunc(all, func(r target.Description) bool { return profiles.Nearest(r).Name == p.Name }) {
 			all = append(all, target.Description{Server: p.Server, Version: p.Version})
 		}
 	}
@@ -137,8 +142,8 @@ func releasesOf(runs []*reports.Report, profiles catalogue.Profiles) (all []targ
 }
 
 // addDifferences leaves out absent features, which the results show as unsupported.
-func addDifferences(d *published.Digest, server int, profile *catalogue.Profile) {
-	for _, listed := range profile.Differs {
+func addDifferences(d *published.Digest, server int, differences []catalogue.Difference) {
+	for _, listed := range differences {
 		if listed.Absent {
 			continue
 		}

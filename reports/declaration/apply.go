@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -16,23 +17,24 @@ import (
 //	a deviation that passes, or has expired   stale; one that fails sometimes may pass
 //	an unsupported feature whose case fails   unsupported
 //
-// Nothing excuses a case that could not be tested, because it did not run or the harness failed.
+// Nothing excuses a case that could not be tested, because it did not run or the harness failed. Package judge decides
+// whether an entry covers a failure.
 func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today time.Time) {
 	if !f.Concerns(t) {
 		return
 	}
-	if command := f.commandOf(x); command != nil {
+	if command := f.commandOf(x); command != nil && isExcused(x, judge.Unsupported) {
 		x.Lacking = &reports.Lack{Of: reports.LackServer, Name: x.WaitsFor()}
 		declare(x, &command.Entry, reports.Unsupported, today)
 		return
 	}
-	if premise := f.premiseOf(x, t); premise != nil {
+	if premise := f.premiseOf(x, t); premise != nil && isExcused(x, judge.Premise) {
 		declare(x, &premise.Entry, reports.Unsupported, today)
 		return
 	}
 	at := slices.IndexFunc(f.Deviations, func(d Deviation) bool { return d.ID == c.ID })
 	isPinned := at >= 0 && f.Deviations[at].Pin != Pin{} && len(x.Steps) > 0 // says more than an entry for a feature
-	if feature := f.featureOf(x, c, t); feature != nil && !isPinned {
+	if feature := f.featureOf(x, c, t); feature != nil && !isPinned && isExcused(x, judge.Unsupported) {
 		declare(x, &feature.Entry, reports.Unsupported, today)
 		return
 	}
@@ -40,6 +42,11 @@ func (f *File) Judge(x *reports.Result, c reports.Case, t reports.Target, today 
 		return
 	}
 	f.Deviations[at].judge(x, today)
+}
+
+// isExcused reports whether an entry without a pin covers a result.
+func isExcused(x *reports.Result, kind judge.Kind) bool {
+	return judge.Decide(x, judge.Excuse{Kind: kind}).IsExcused()
 }
 
 func (d *Deviation) judge(x *reports.Result, today time.Time) {
@@ -63,12 +70,13 @@ func (d *Deviation) judge(x *reports.Result, today time.Time) {
 
 // otherWay says how a failure of any run differs from the declared one, or returns "".
 func (d *Deviation) otherWay(x *reports.Result) string {
+	excuse := judge.Excuse{Kind: judge.Declared, Only: pattern{d}}
+	if d.Sometimes {
+		excuse.Kind = judge.Sometimes
+	}
 	for _, run := range failedRuns(x) {
-		if !strings.Contains(run.Reason, d.Says) {
-			return fmt.Sprintf("its message does not contain %q", d.Says)
-		}
-		if difference := d.Pin.difference(pinOf(&run)); difference != "" {
-			return difference
+		if decision := judge.Decide(&run, excuse); !decision.IsExcused() {
+			return decision.Objection
 		}
 	}
 	return ""
@@ -141,11 +149,14 @@ func isRefused(f *reports.Failure, command string) bool {
 	if f == nil {
 		return false
 	}
-	refuses := func(e reports.Exchange) bool {
-		request := reports.Lack{Name: strings.Trim(e.Request, `"`)}.Word()
-		return strings.HasPrefix(request+"-", command+"-") && strings.HasPrefix(e.Reply, "error")
-	}
+	refuses := func(e reports.Exchange) bool { return hasCommand(e, command) && strings.HasPrefix(e.Reply, "error") }
 	return refuses(reports.Exchange{Request: f.Request, Reply: f.Got}) || slices.ContainsFunc(f.Exchanges, refuses)
+}
+
+// hasCommand reports whether the request of an exchange has a command, as tags write it.
+func hasCommand(e reports.Exchange, command string) bool {
+	request := reports.Lack{Name: strings.Trim(e.Request, `"`)}.Word()
+	return strings.HasPrefix(request+"-", command+"-")
 }
 
 // Apply calls Judge for all results of a report, and notes stale entries. all contains every case of the suite, so
@@ -172,6 +183,7 @@ func (f *File) Apply(r *reports.Report, all []reports.Case, today time.Time) {
 	r.Declaration = &reports.Declaration{File: f.Name, Stale: f.stale(r, all)}
 	for _, t := range r.Targets {
 		if f.Concerns(t) {
+			f.expectProbes(r, t, today)
 			r.Declaration.Targets = append(r.Declaration.Targets, t.Name)
 		}
 	}
@@ -224,7 +236,7 @@ func (f *File) whyNotMissing(u *Feature, r *reports.Report, t reports.Target, al
 		return x.Target == t.Name && x.Lacking != nil && x.Lacking.Of == reports.LackServer &&
 			x.Lacking.Word() == u.Name
 	}
-	if u.isPremise() || u.Kind == "command" && slices.ContainsFunc(r.Results, waits) {
+	if u.isPremise() || u.Kind == probeKind || u.Kind == "command" && slices.ContainsFunc(r.Results, waits) {
 		return ""
 	}
 	if !slices.ContainsFunc(all, needs) {

@@ -4,6 +4,7 @@
 //	file.go     the format of the file, with errors that name the line
 //	apply.go    applies the file to the results of a run
 //	pin.go      describes how a scenario fails, without what differs from run to run
+//	pattern.go  says which failures a deviation covers; probes.go does the same for probes
 //	update.go   adds new failures to the file, and leaves everything else in it unchanged
 package declaration
 
@@ -85,7 +86,7 @@ func (f *Feature) String() string { return f.Kind + " " + f.Name }
 var (
 	topKeys       = []string{"target", "deviations", "unsupported"}
 	deviationKeys = append([]string{"id", "reason", "link", "expires", "says", "sometimes"}, pinKeys...)
-	featureKinds  = []string{"area", "ability", "command"}
+	featureKinds  = []string{"area", "ability", "command", probeKind}
 	featureKeys   = append([]string{"reason", "link", "expires"}, featureKinds...)
 )
 
@@ -250,6 +251,11 @@ func (r *reader) deviation(n *yaml.Node) Deviation {
 	for i, into := range d.Pin.fields() {
 		if value := fields[pinKeys[i]]; value != nil {
 			*into = r.text(value, pinKeys[i])
+		}
+	}
+	for _, class := range classesIn(d.Pin.class) {
+		if !slices.Contains(classes, class) {
+			r.errorIn(fields["class"], "%q is not a class; there are %s", class, strings.Join(classes, ", "))
 		}
 	}
 	if value := fields["sometimes"]; value != nil && value.Decode(&d.Sometimes) != nil {

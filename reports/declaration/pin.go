@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -16,15 +17,23 @@ type Pin struct {
 	Step, Request string
 	// Expected is what the step wanted. Got is what it found, or the message of a failure that has no such parts.
 	Expected, Got string
+
+	// class lists the classes that its failures may have, and crash is the cause of a crash.
+	class, crash string
 }
 
 // pinKeys are the keys of a Pin in the file, in the order of its fields.
-var pinKeys = []string{"step", "request", "expected", "got"}
+var pinKeys = []string{"step", "request", "expected", "got", "class", "crash"}
 
-func (p *Pin) fields() []*string { return []*string{&p.Step, &p.Request, &p.Expected, &p.Got} }
+func (p *Pin) fields() []*string {
+	return []*string{&p.Step, &p.Request, &p.Expected, &p.Got, &p.class, &p.crash}
+}
 
 // difference says how a failure differs from the pinned one, or returns "".
 func (p Pin) difference(now Pin) string {
+	if joinClasses(p.class, now.class) == joinClasses(p.class) {
+		now.class = oneLine(p.class)
+	}
 	for i, pinned := range p.fields() {
 		if is := *now.fields()[i]; *pinned != "" && oneLine(*pinned) != is {
 			return fmt.Sprintf("%s is now %s, and not %s", pinKeys[i], singleQuoted(is), singleQuoted(*pinned))
@@ -33,8 +42,10 @@ func (p Pin) difference(now Pin) string {
 	return ""
 }
 
-// common returns what two pins agree on.
+// common returns what two pins agree on, with the classes of both.
 func (p Pin) common(other Pin) Pin {
+	p.class = joinClasses(p.class, other.class)
+	other.class = p.class
 	for i, field := range p.fields() {
 		if *field != *other.fields()[i] {
 			*field = ""
@@ -55,7 +66,7 @@ func (p Pin) lines() (all []string) {
 
 func singleQuoted(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// notFormed is in the message of a scenario whose cluster did not form. The rest is whatever was seen last.
+// notFormed is the pin of a scenario whose cluster did not form. Its message is whatever was seen last.
 const notFormed = "the cluster did not form"
 
 // commandName matches the name of the command in a request.
@@ -65,8 +76,14 @@ var commandName = regexp.MustCompile(`\b[A-Z][A-Z_-]+( [A-Z][A-Z_-]+\b)?`)
 func pinOf(x *reports.Result) Pin {
 	f := cmp.Or(x.Failure, &reports.Failure{Message: x.Reason})
 	p := Pin{Step: oneLine(firstLine(f.Step))}
+	for _, each := range f.All() {
+		p.class = joinClasses(p.class, string(each.Class))
+		if each.Class == reports.ClassCrash {
+			p.crash = cmp.Or(p.crash, steady(each.Value))
+		}
+	}
 	switch message := firstLine(f.Message); {
-	case strings.Contains(message, notFormed):
+	case f.RuleID == judge.RuleForms:
 		p.Got = notFormed
 	case len(f.Expected) == 0:
 		p.Got = steady(message)
@@ -101,7 +118,7 @@ func commonPin(pins []Pin, mayPass bool) Pin {
 	for _, p := range pins[1:] {
 		common = common.common(p)
 	}
-	if mayPass && common == (Pin{}) {
+	if mayPass && common == (Pin{class: common.class}) {
 		return pins[0]
 	}
 	return common

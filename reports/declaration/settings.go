@@ -32,7 +32,7 @@ var settingKeys = []string{
 	"targets", "features", "id", "tags", "level", "rung", "phase", "up-to", "declaration", "baseline", "require",
 	"require-tools", "destructive", "own-keys", "secure", "tls", "cacert", "cert", "key", "sni", "insecure", "user",
 	"profile", "form", "node-timeout", "parallel", "repeat", "retry", "seed", "shuffle", "quiet", "out", "no-report",
-	"ndjson", "defects", "suite", "verbose", "client", "patience", "adapter",
+	"ndjson", "defects", "suite", "verbose", "client", "patience", "adapter", "orderly-shutdown",
 }
 
 // listed is how many top-level keys an error lists.

@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -176,8 +177,9 @@ func (f *File) remove(t *text, u *Update, r *reports.Report) {
 	}
 }
 
-// renewPins rewrites the keys of pins that no longer fit. Keys that somebody has removed do not come back. A
-// scenario that fails only sometimes may still fail in the old way, so its pin keeps what both ways have in common.
+// renewPins rewrites the keys of pins that no longer fit. Keys that somebody has removed do not come back, except
+// the class of a severe failure. A scenario that fails only sometimes may still fail in the old way, so its pin
+// keeps what both ways have in common.
 func (f *File) renewPins(t *text, u *Update, r *reports.Report) {
 	_, list := f.value("deviations")
 	for i, d := range f.Deviations {
@@ -186,7 +188,8 @@ func (f *File) renewPins(t *text, u *Update, r *reports.Report) {
 			pins = append(pins, d.Pin)
 		}
 		now, entry := commonPin(pins, d.Sometimes), list.Content[i]
-		if now == (Pin{}) || d.Pin.difference(now) == "" || entry.Style&yaml.FlowStyle != 0 {
+		lacksClass := d.Pin.class == "" && f.hasUnnamedFailure(&d, r)
+		if now == (Pin{}) || (d.Pin.difference(now) == "" && !lacksClass) || entry.Style&yaml.FlowStyle != 0 {
 			continue
 		}
 		for k := 0; k+1 < len(entry.Content); k += 2 {
@@ -207,8 +210,20 @@ func (f *File) renewPins(t *text, u *Update, r *reports.Report) {
 				t.put(key.Line, strings.TrimRight(before, " ")+"\n")
 			}
 		}
+		if lacksClass {
+			_, last := f.extent(t, list, i)
+			t.put(last, strings.Repeat(" ", entry.Column-1)+"class: "+singleQuoted(now.class)+"\n")
+		}
 		u.Changed = append(u.Changed, d.ID)
 	}
+}
+
+// hasUnnamedFailure reports whether the scenario of an entry has a severe failure that the entry does not cover.
+func (f *File) hasUnnamedFailure(d *Deviation, r *reports.Report) bool {
+	return slices.ContainsFunc(r.Results, func(x reports.Result) bool {
+		return x.Case == d.ID && f.Concerns(targetOf(r, x)) && !x.IsKnownFault() && judge.IsSevere(&x) &&
+			d.otherWay(&x) != ""
+	})
 }
 
 // sometimesLine is the line of an entry whose scenario has both passed and failed.
@@ -283,6 +298,7 @@ func (f *File) add(t *text, u *Update, r *reports.Report) error {
 				pin: commonPin(f.pinsOf(x.Case, r), sometimes)})
 		}
 	}
+	features = append(features, f.newProbes(u, r)...)
 	return errors.Join(f.addTo(t, "deviations", deviations), f.addTo(t, "unsupported", features))
 }
 

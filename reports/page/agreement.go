@@ -45,14 +45,25 @@ func realIf(known bool) role {
 }
 
 // difference is a disagreement between targets about a scenario, in a few words and in a sentence.
-type difference struct{ Short, Text string }
+type difference struct {
+	Short, Text string
+	// IsKnown means that a known bug explains it.
+	IsKnown bool
+}
 
 // differences compares scenario, reference, real servers and candidates. Real servers are right, except for their known
-// faults. If the reference differs from all of them, it is wrong; if they differ from each other, the scenario needs a
+// bugs. If the reference differs from all of them, it is wrong; if they differ from each other, the scenario needs a
 // version tag; if none of them passes, the scenario itself is in doubt.
 func differences(outcomes []*outcome) []difference {
 	var does, doesNot [realServer + 1][]string
+	var list []difference
 	for _, o := range outcomes {
+		if o.IsKnownFault() {
+			if known := knownBug(o); !slices.Contains(list, known) {
+				list = append(list, known)
+			}
+			continue
+		}
 		switch p := roleOf(o.Column.Target); o.Verdict {
 		case result.Pass:
 			does[p] = append(does[p], o.Column.Name)
@@ -60,8 +71,7 @@ func differences(outcomes []*outcome) []difference {
 			doesNot[p] = append(doesNot[p], o.Column.Name)
 		}
 	}
-	var list []difference
-	add := func(short, text string) { list = append(list, difference{short, text}) }
+	add := func(short, text string) { list = append(list, difference{Short: short, Text: text}) }
 	realDoes, realDoesNot := len(does[realServer]) > 0, len(doesNot[realServer]) > 0
 	switch {
 	case realDoes && realDoesNot:
@@ -81,6 +91,15 @@ func differences(outcomes []*outcome) []difference {
 		add(who, who+": "+text.List(trusted)+" passed.")
 	}
 	return list
+}
+
+// knownBug describes the bug for which an outcome is excused.
+func knownBug(o *outcome) difference {
+	short := "known bug in " + o.Column.Name
+	if o.KnownBug != nil {
+		short = o.KnownBug.String()
+	}
+	return difference{Short: short, Text: sentence(o.Declared.Reason), IsKnown: true}
 }
 
 // deviates names the targets that deviate.

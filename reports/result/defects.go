@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"github.com/clusterspec/clusterspec/reports/text"
 )
 
 // DefectsSchema is the version of defects.json.
@@ -51,6 +53,8 @@ type DefectRow struct {
 	Does string `json:"does"`
 	// CaughtBy are the ids of the scenarios that failed because of it, in the order of the features; empty if none did.
 	CaughtBy []string `json:"caughtBy"`
+	// WithoutOracle means that the real server passes none of them: it does not support them, or has known bugs there.
+	WithoutOracle bool `json:"withoutOracle,omitempty"`
 	// Symptom is what the first of them reported.
 	Symptom string `json:"symptom,omitempty"`
 }
@@ -99,6 +103,22 @@ func ReadDefectsJSON(in io.Reader) (*DefectTable, error) {
 				"it, or run again", t.Schema, DefectsSchema)
 	}
 	return &t, nil
+}
+
+// Headline says how many defects are caught, and how many of these by scenarios that the oracle passes.
+func (t *DefectTable) Headline() string {
+	others := 0
+	for _, row := range t.Defects {
+		if row.WithoutOracle {
+			others++
+		}
+	}
+	headline := fmt.Sprintf("%d of %s are caught by scenarios that %s passes", len(t.Defects)-len(t.Uncaught())-others,
+		text.Plural(len(t.Defects), "deliberate error"), t.Believes())
+	if others > 0 {
+		headline += fmt.Sprintf(". Scenarios that it does not support, or fails by a known bug, catch %d more", others)
+	}
+	return headline
 }
 
 // Believes returns the server on which a scenario has to pass to count.

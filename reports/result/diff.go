@@ -187,7 +187,7 @@ func (d *differ) compare(c *Changes, p targetPair) {
 			c.Compared++
 		}
 		switch {
-		case now.fails() && !before.fails() && before.Verdict != Deviation:
+		case now.fails() && !before.fails() && before.Verdict != Deviation, now.isWorseThan(&before):
 			c.NewlyFailing = append(c.NewlyFailing, change)
 		case now.Verdict == Pass && before.Verdict != Pass:
 			c.NewlyPassing = append(c.NewlyPassing, change)

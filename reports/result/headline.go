@@ -10,7 +10,15 @@ import (
 
 // Headline sums up the run in one sentence that agrees with Exit.
 func (r *Report) Headline() string {
-	return strings.TrimPrefix(r.claimsText()+"; "+r.outcomeText(), "; ")
+	return strings.TrimPrefix(r.claimsText()+"; "+r.outcomeText(), "; ") + text.After("; ", r.retriesText())
+}
+
+// retriesText says how many results needed a retry, or "".
+func (r *Report) retriesText() string {
+	if retried := r.Having(func(x *Result) bool { return x.Stalled > 0 }); len(retried) > 0 {
+		return text.Plural(len(retried), "result") + " needed a retry"
+	}
+	return ""
 }
 
 // outcomeText gives the reason for the exit code.
@@ -101,6 +109,9 @@ func (r *Report) unexpectedText() string {
 	if n := len(r.Having(failed)); n > 0 {
 		return fmt.Sprintf("%s on %s", text.Plural(n, "unexpected result"), r.targetsWith(failed)) +
 			text.After("; ", waiting)
+	}
+	if crashed := r.withFailedProbes(); len(crashed) > 0 {
+		return names(crashed) + " crashed or hung on a probe" + text.After("; ", waiting)
 	}
 	if waiting != "" {
 		return waiting

@@ -21,8 +21,8 @@ func (r Rung) Shown() int { return cmp.Or(r.Position, r.Number) }
 
 func (r Rung) String() string { return fmt.Sprintf("%d %s", r.Shown(), r.Name) }
 
-// notThere separates the command from the rest of a reason. Reports only store the reason, so WaitsFor finds the
-// command in it.
+// notThere separates the command from the rest of a reason. Reports of the first release store only the reason, so
+// WaitsFor finds the command in it.
 const notThere = " is not there: "
 
 // commandForm matches a command with an optional subcommand.
@@ -33,6 +33,9 @@ func NotThere(command, detail string) string { return command + notThere + detai
 
 // WaitsFor is the missing command because of which the case did not pass, such as "CLUSTER MEET", or "".
 func (x *Result) WaitsFor() string {
+	if x.Lacking != nil && x.Lacking.Of == LackServer {
+		return x.Lacking.Name
+	}
 	command, _, found := strings.Cut(x.Reason, notThere)
 	if !found || x.Verdict == Pass || !commandForm.MatchString(command) {
 		return ""

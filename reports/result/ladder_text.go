@@ -41,7 +41,7 @@ func (r *Report) LadderText(target string) string {
 			r.InSuite(target, SuiteCompat).Count())
 	}
 	if r.IsCorrect(target) {
-		fmt.Fprintf(&b, "\n%s is a correct Redis Cluster: %s\n", text.OneLine(target, 0), r.SuiteWords(target))
+		fmt.Fprintf(&b, "\n%s passes the core: %s\n", text.OneLine(target, 0), r.SuiteWords(target))
 	}
 	if missing := r.ToBuild(target); len(missing) > 0 {
 		b.WriteString("\nnext to build\n")

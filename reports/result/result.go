@@ -20,8 +20,8 @@ type Result struct {
 	Passed int `json:"passed,omitempty"`
 	// Unpassed are the results of those runs that did not pass. They are not stored.
 	Unpassed []Result `json:"-"`
-	// Stalled is how often the case failed while the harness's own machine was stalled, and was repeated for that
-	// reason.
+	// Stalled is how often the case was repeated because it had failed while the harness's own machine was stalled, or
+	// had missed a window of time.
 	Stalled int `json:"stalled,omitempty"`
 	// StalledReason is the Reason of the last of these failures.
 	StalledReason string `json:"stalledReason,omitempty"`
@@ -43,7 +43,10 @@ type Result struct {
 	Nodes []NodeView `json:"nodes,omitempty"`
 	// Declared is the entry of the declaration that applies to this result; nil if there is none.
 	Declared *Declared `json:"declared,omitempty"`
-	// Before is the verdict in the baseline; empty if there is no baseline or it lacks the case.
+	// KnownBug is a bug of the server's release that shows in this case, whatever the verdict; nil if there is none.
+	KnownBug *KnownBug `json:"knownBug,omitempty"`
+	// Before is the verdict in the baseline. It is empty if there is no baseline, if that lacks the case, or if the case
+	// now has a severe failure that it did not have there.
 	Before Verdict `json:"before,omitempty"`
 	// Timeline is the traffic and the faults, for a sequence diagram.
 	Timeline Timeline `json:"timeline,omitzero"`
@@ -60,29 +63,6 @@ type Step struct {
 	DurationMillis int64   `json:"durationMillis"`
 	// Error is the step's error if it did not pass.
 	Error string `json:"error,omitempty"`
-}
-
-// Failure is the evidence of a failed check.
-type Failure struct {
-	// Step is the failed step, with its keyword.
-	Step string `json:"step"`
-	// Message says in one sentence what is wrong.
-	Message string `json:"message"`
-	// Expected are the accepted replies in wire form, Got is the actual one, and Node the name of the node that sent
-	// it.
-	Expected []string `json:"expected,omitempty"`
-	Got      string   `json:"got,omitempty"`
-	Node     string   `json:"node,omitempty"`
-	// Request is the request that Got replies to, if the step made several.
-	Request string `json:"request,omitempty"`
-	// Rule is the invariant that is broken, if that is the failure.
-	Rule string `json:"rule,omitempty"`
-	// Crash names a node that has crashed and the cause in its log, with the stack on further lines.
-	Crash string `json:"crash,omitempty"`
-	// AtMillis is the time since the scenario's start.
-	AtMillis int64 `json:"atMillis"`
-	// Exchanges are the last requests and replies before the failure, oldest first.
-	Exchanges []Exchange `json:"exchanges,omitempty"`
 }
 
 // Exchange is one request and its reply, in a readable form that preserves types and bytes.

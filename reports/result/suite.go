@@ -70,19 +70,17 @@ func (r *Report) IsCorrect(target string) bool { return r.hasPassed(target, Suit
 // IsCompatible reports whether a target has passed all of SuiteCompat: cluster clients work with it.
 func (r *Report) IsCompatible(target string) bool { return r.hasPassed(target, SuiteCompat) }
 
-// claimsText says which claims the targets have earned, and how far the others are. It leaves out a claim unless all
+// claimsText says how much of the core and of SuiteCompat each target has passed. It leaves out either unless all
 // its cases were selected.
 func (r *Report) claimsText() string {
-	var correct, compatible, parts []string
+	var compatible, parts []string
 	for _, t := range r.Targets {
 		for _, suite := range []string{SuiteCompat, SuiteCore} {
 			switch c := r.InSuite(t.Name, suite); {
 			case !t.Joined || !r.hasWhole(suite) || c.NotRun > 0:
-			case !r.hasPassed(t.Name, suite):
-				parts = append(parts, fmt.Sprintf("%s passes %d of %d cases of %s", t.Name, c.Passed-c.Faults,
-					c.Cases+c.Unseen, strings.Replace(suite, SuiteCore, "the core", 1)))
-			case suite == SuiteCore:
-				correct = append(correct, t.Name)
+			case suite == SuiteCore || !r.hasPassed(t.Name, suite):
+				parts = append(parts, fmt.Sprintf("%s passes %d of %d required %s cases%s", t.Name, c.Passed-c.Faults,
+					c.Cases+c.Unseen, suite, c.knownBugsText()))
 			default:
 				compatible = append(compatible, t.Name)
 			}
@@ -90,11 +88,6 @@ func (r *Report) claimsText() string {
 	}
 	if len(compatible) > 0 {
 		parts = append(parts, "cluster clients work with "+text.List(compatible))
-	}
-	if len(correct) == 1 {
-		parts = append(parts, correct[0]+" is a correct Redis Cluster")
-	} else if len(correct) > 1 {
-		parts = append(parts, text.List(correct)+" are correct Redis Clusters")
 	}
 	return strings.Join(parts, "; ")
 }
@@ -113,9 +106,12 @@ func (r *Report) SuiteWords(target string) string {
 
 // Count is "12 of 14", followed by the number of known bugs.
 func (c Climb) Count() string {
-	count := fmt.Sprintf("%d of %d", c.Passed-c.Faults, c.Cases+c.Unseen)
-	if c.Faults > 0 {
-		count += fmt.Sprintf(" (%s)", text.Plural(c.Faults, "known bug"))
+	return fmt.Sprintf("%d of %d", c.Passed-c.Faults, c.Cases+c.Unseen) + c.knownBugsText()
+}
+
+func (c Climb) knownBugsText() string {
+	if c.Faults == 0 {
+		return ""
 	}
-	return count
+	return " (" + text.Plural(c.Faults, "known bug") + ")"
 }

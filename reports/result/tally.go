@@ -164,7 +164,7 @@ func (r *Report) Exit() int {
 		}
 	}
 	switch {
-	case len(r.Unexpected()) > 0 || len(r.StaleEntries()) > 0 || len(r.Missing()) > 0:
+	case len(r.Unexpected()) > 0, len(r.StaleEntries()) > 0, len(r.Missing()) > 0, len(r.withFailedProbes()) > 0:
 		return ExitUnexpected
 	case counts[HarnessError] > 0 || len(r.broken()) > 0:
 		return ExitHarness

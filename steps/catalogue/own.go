@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing/fstest"
 
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports/userfile"
 )
 
@@ -22,7 +23,7 @@ type ownFeatures struct {
 }
 
 // suiteData lists the files of a suite other than features.
-var suiteData = []string{"ladder.yaml", "profiles.yaml"}
+var suiteData = []string{"ladder.yaml", "profiles.yaml", knownbug.File}
 
 var (
 	// sideFile matches the files that macOS and Emacs put next to a file.
@@ -33,8 +34,8 @@ var (
 	lineEnd = regexp.MustCompile(`\r\n?`)
 )
 
-// OwnFeatures reads the .feature files below a folder. The ladder and the profiles come from other, unless the folder
-// has its own.
+// OwnFeatures reads the .feature files below a folder. The ladder, the profiles and the known bugs come from other,
+// unless the folder has its own.
 func OwnFeatures(dir string, other fs.FS) fs.FS {
 	own := fstest.MapFS{}
 	found := 0

@@ -1,6 +1,7 @@
 package catalogue
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"iter"
@@ -9,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/internal/judge"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
 // Profile describes how a line of server versions differs from the scenarios (features/profiles.yaml): which scenarios
-// do not apply, which replies have another text, and which faults are known. Scenarios themselves are the same for all
-// servers.
+// do not apply, and which replies have another text. Scenarios themselves are the same for all servers.
 type Profile struct {
 	Name     string       `yaml:"profile"`
 	Server   string       `yaml:"server"`  // the name in INFO server
@@ -25,7 +27,9 @@ type Profile struct {
 	After    string       `yaml:"after"`   // another profile whose differences apply as well
 	Differs  []Difference `yaml:"differs"`
 
-	inherited int // how many of Differs are from After
+	inherited int            // how many of Differs are from After
+	list      *knownbug.List // of all servers
+	bugs      knownbug.Set   // of this release
 }
 
 // Own returns the differences that are not from After.
@@ -40,7 +44,7 @@ type Difference struct {
 	Absent    bool              `yaml:"absent"`    // the servers lack the feature
 	Otherwise bool              `yaml:"otherwise"` // they behave differently by design
 	Instead   map[string]string `yaml:"instead"`   // their replies by those in the scenario
-	Fault     string            `yaml:"fault"`     // a known bug: the scenario runs, and its failure is expected
+	Fault     string            `yaml:"fault"`     // the scenario runs, and a failure that is not severe is expected
 	Until     string            `yaml:"until"`     // the first version without this difference, for After
 }
 
@@ -53,7 +57,12 @@ func ReadProfiles(files fs.FS) (Profiles, error) {
 	if err := readData(files, "profiles.yaml", &all); err != nil {
 		return nil, err
 	}
+	list, err := knownbug.Read(files)
+	if err != nil {
+		return nil, err
+	}
 	for i, p := range all {
+		p.list, p.bugs = list, list.Of(p.Server, cmp.Or(knownbug.VersionIn(p.Checked), p.Version))
 		if p.After == "" {
 			continue
 		}
@@ -90,15 +99,19 @@ func (all Profiles) Named(name string) (*Profile, error) {
 func (all Profiles) Nearest(d target.Description) *Profile {
 	servers, versions := strings.Split(d.Server, "+"), strings.Split(d.Version, "+")
 	p := all.nearest(d)
-	if len(servers) == 1 || len(servers) != len(versions) || p == nil {
-		return p
+	if p == nil {
+		return nil
 	}
-	mix := *p
-	mix.Differs = slices.Clone(p.Differs)
+	own := *p
+	own.bugs = p.list.Of(d.Server, d.Version)
+	if len(servers) == 1 || len(servers) != len(versions) {
+		return &own
+	}
+	own.Differs = slices.Clone(p.Differs)
 	for i, server := range servers {
-		mix.admit(all.nearest(target.Description{Server: server, Version: versions[i], Level: d.Level}), server)
+		own.admit(all.nearest(target.Description{Server: server, Version: versions[i], Level: d.Level}), server)
 	}
-	return &mix
+	return &own
 }
 
 // admit adds the differences of another kind of node to the profile of a mixed cluster. Either kind may answer, so the
@@ -198,17 +211,21 @@ func (p *Profile) about(id string) iter.Seq[Difference] {
 	}
 }
 
-// Excuse turns a failure that is a known bug into a deviation. Reports still show it in red.
+// Excuse turns a failure into a deviation if it has the symptom of a known bug, or if a Fault of the profile covers it.
+// The known bugs are those of the release given to Nearest, or else of the one that the profile was checked against.
 func (p *Profile) Excuse(x *reports.Result) {
-	if x.Verdict != reports.Fail {
+	if p == nil {
 		return
 	}
+	p.bugs.Apply(x)
 	for d := range p.about(x.Case) {
-		if d.Fault != "" {
-			x.Verdict = reports.Deviation
+		if d.Fault == "" || x.Verdict != reports.Fail {
+			continue
+		}
+		if decision := judge.Decide(x, judge.Excuse{Kind: judge.Difference}); decision.IsExcused() {
 			reason := fmt.Sprintf("%s: %s (profile %s)", d.Fault, d.Because, p.Name)
+			x.Verdict, x.KnownBug = decision.Verdict, nil
 			x.Declared = &reports.Declared{Reason: reason, Link: d.Source, OfRelease: true}
-			return
 		}
 	}
 }
@@ -218,19 +235,10 @@ func (p *Profile) Beyond(d target.Description) string {
 	if p == nil || p.Server != d.Server || p.Checked == "" {
 		return ""
 	}
-	checked := p.Checked[strings.LastIndexByte(p.Checked, ' ')+1:]
-	if CompareVersions(d.Version, checked) <= 0 || sameLine(d.Version, checked) {
+	checked := knownbug.VersionIn(p.Checked)
+	if CompareVersions(d.Version, checked) <= 0 || knownbug.Line(d.Version) == knownbug.Line(checked) {
 		return ""
 	}
 	return fmt.Sprintf("%s %s is later than the last version checked: it is tested like %s",
 		d.Server, d.Version, p.Checked)
-}
-
-// sameLine reports whether two versions have the same major and minor number.
-func sameLine(a, b string) bool {
-	line := func(version string) string {
-		numbers := strings.Split(version, ".")
-		return strings.Join(numbers[:min(2, len(numbers))], ".")
-	}
-	return line(a) == line(b)
 }

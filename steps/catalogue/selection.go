@@ -1,16 +1,15 @@
 package catalogue
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/near"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -190,24 +189,4 @@ func (f tagFilter) matches(tags []string) bool {
 
 // CompareVersions compares dotted versions number by number: 7.10 is later than 7.9. Parts that are not numbers count
 // as 0.
-func CompareVersions(a, b string) int {
-	as, bs := strings.Split(a, "."), strings.Split(b, ".")
-	for i := range max(len(as), len(bs)) {
-		if c := cmp.Compare(versionPart(as, i), versionPart(bs, i)); c != 0 {
-			return c
-		}
-	}
-	return 0
-}
-
-func versionPart(parts []string, i int) int {
-	if i >= len(parts) {
-		return 0
-	}
-	digits := parts[i]
-	if end := strings.IndexFunc(digits, func(r rune) bool { return r < '0' || r > '9' }); end >= 0 {
-		digits = digits[:end]
-	}
-	n, _ := strconv.Atoi(digits)
-	return n
-}
+func CompareVersions(a, b string) int { return knownbug.CompareVersions(a, b) }

@@ -256,9 +256,8 @@ func (f *defectFlags) writeResults(cmd *cobra.Command, table *reports.DefectTabl
 		return err
 	}
 	out, uncaught := cmd.OutOrStdout(), table.Uncaught()
-	fmt.Fprintf(out, "\n%d of %d defects are caught by scenarios that %s passes (%s); results are in %s\n",
-		len(table.Defects)-len(uncaught), len(table.Defects),
-		table.Believes(), table.Finished.Sub(table.Started).Round(time.Second), f.out)
+	fmt.Fprintf(out, "\n%s (%s); results are in %s\n", table.Headline(),
+		table.Finished.Sub(table.Started).Round(time.Second), f.out)
 	if table.All {
 		fmt.Fprintf(out, "%d scenarios catch nothing\n", len(table.Silent))
 	}

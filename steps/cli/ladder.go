@@ -17,7 +17,9 @@ import (
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/ending"
 	"github.com/clusterspec/clusterspec/compose/target/catalog"
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps"
 )
 
@@ -162,6 +164,7 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 		fmt.Fprint(out, text)
 		further = " any further"
 	}
+	hasSevere := printSevere(out, report)
 	if first := report.FirstWrong(joined.Name); first != nil {
 		failed = first.Case
 	}
@@ -183,10 +186,25 @@ func (f *ladderFlags) climb(ctx context.Context, out io.Writer) (failed string, 
 	}
 	reached, climbed := report.Climb(joined.Name)
 	failsIn := func(suite string) bool { return report.InSuite(joined.Name, suite).First != nil }
-	if !climbed || reached.Next.Number != 0 || slices.ContainsFunc(reports.Suites(), failsIn) {
+	if !climbed || hasSevere || reached.Next.Number != 0 || slices.ContainsFunc(reports.Suites(), failsIn) {
 		return failed, &reports.ExitError{Code: reports.ExitUnexpected}
 	}
 	return failed, nil
+}
+
+// printSevere prints the crashes, hangs and wrong data that decide no rung, and reports whether there are any.
+func printSevere(out io.Writer, report *reports.Report) bool {
+	probes := report.Targets[0].FailedProbes()
+	for _, p := range probes {
+		fmt.Fprintf(out, "\nfailed probe: %s\n", text.Printable(p.Message))
+	}
+	optional := report.Having(func(x *reports.Result) bool {
+		return x.Verdict == reports.Fail && judge.IsSevere(x) && report.CaseOf(x.Case).Level != reports.Must
+	})
+	if len(optional) > 0 {
+		fmt.Fprintf(out, "\nsevere failure: %s", report.WrongText(&optional[0]))
+	}
+	return len(probes)+len(optional) > 0
 }
 
 // splitsRungs reports whether the selection may leave out a part of the way up.

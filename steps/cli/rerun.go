@@ -92,6 +92,9 @@ func (f *runFlags) toRepeat() map[string]string {
 	if f.destructive {
 		flags["destructive"] = "true"
 	}
+	if f.orderlyShutdown {
+		flags["orderly-shutdown"] = "true"
+	}
 	if f.ownKeys {
 		flags["own-keys"] = "true"
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/ending"
@@ -29,7 +30,7 @@ type runFlags struct {
 	parallel, repeat, retry  int
 	seed                     uint64
 	shuffle, quiet, noReport bool
-	verbose                  bool
+	verbose, orderlyShutdown bool
 	out, secure              string
 	adapters                 catalog.Adapters
 	suite, profile, ndjson   string
@@ -88,6 +89,7 @@ func Run(version string) *cobra.Command {
 			"reference %d)",
 			steps.DefaultNodeTimeout.Milliseconds(), steps.EmbeddedNodeTimeout.Milliseconds()))
 	addPatience(flags, &f.patience)
+	addOrderlyShutdown(flags, &f.orderlyShutdown)
 	flags.IntVar(&f.parallel, "parallel", 0,
 		"number of scenarios to run in parallel on each target (default: depends on the CPUs)")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of all random choices")
@@ -106,6 +108,11 @@ func Run(version string) *cobra.Command {
 	f.known.add(flags)
 	f.connect.Add(flags)
 	return cmd
+}
+
+func addOrderlyShutdown(flags *pflag.FlagSet, into *bool) {
+	flags.BoolVar(into, "orderly-shutdown", false,
+		"stop the nodes with SIGTERM after each scenario, so that a sanitizer or Valgrind can report leaks")
 }
 
 // ownKeysHelp describes a flag that several commands have.

@@ -89,6 +89,7 @@ func Storm(version string, simulator Simulator) *cobra.Command {
 		"file that rules out premises, such as elections (docs/running.md)")
 	flags.BoolVar(&f.run.quiet, "quiet", false, "print only the summary, without progress")
 	flags.BoolVar(&f.run.verbose, "verbose", false, "print a line for each history")
+	addOrderlyShutdown(flags, &f.run.orderlyShutdown)
 	addSecure(flags, &f.run.secure)
 	f.run.connect.Add(flags)
 	return cmd
@@ -186,7 +187,7 @@ func (f *stormFlags) search(ctx context.Context, on namedTargets, output *stormO
 		Targets: on.targets, Names: on.names, Features: features.FS, Profile: f.run.profile, Seed: f.Seed,
 		NodeTimeout: time.Duration(f.run.nodeTimeoutMillis) * time.Millisecond,
 		Suite:       f.run.suite, Command: access.HideArgs(os.Args),
-		AbsentPremises: f.run.known.declaration.AbsentPremises,
+		AbsentPremises: f.run.known.declaration.AbsentPremises, OrderlyShutdown: f.run.orderlyShutdown,
 		Progress: func(e reports.Event) {
 			if e.Waiting != nil {
 				console.Event(e)

@@ -85,7 +85,7 @@ func (f *runFlags) options(on namedTargets) steps.Options {
 	options := f.filter.options()
 	options.Targets, options.Names, options.Proposed = on.targets, on.names, len(f.targets) == 0
 	options.Require, options.RequireTools, options.Destructive = f.require, f.requireTools, f.destructive
-	options.OwnKeys = f.ownKeys
+	options.OwnKeys, options.OrderlyShutdown = f.ownKeys, f.orderlyShutdown
 	options.NodeTimeout = time.Duration(f.nodeTimeoutMillis) * time.Millisecond
 	options.Repeat, options.Profile = f.repeat, f.profile
 	options.Retry, options.Recheck, options.Patience = f.retry, f.recheck, f.patience

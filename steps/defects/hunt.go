@@ -149,8 +149,7 @@ func noticed(r *reports.Result) bool {
 	if r.Verdict != reports.Fail || r.Failure == nil {
 		return false
 	}
-	afterwards := strings.HasPrefix(r.Failure.Step, "After ")
-	return len(r.Failure.Expected) > 0 || afterwards
+	return len(r.Failure.Expected) > 0 || r.Failure.Rule != ""
 }
 
 // maxSymptom limits the characters of a symptom, because the table has thousands and is saved after each mutant.

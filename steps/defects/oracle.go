@@ -69,6 +69,7 @@ func (o *Oracle) confirm(ctx context.Context, sound target.Target, features fs.F
 		noticed := row.CaughtBy
 		row.CaughtBy = slices.DeleteFunc(slices.Clone(noticed),
 			func(id string) bool { return o.failingServer(id) != "" })
+		row.WithoutOracle = o.name != "" && row.Caught() && !slices.ContainsFunc(row.CaughtBy, o.realServerPasses)
 		if len(noticed) > 0 && !row.Caught() {
 			row.Symptom = fmt.Sprintf("noticed by %s alone, which %s does not pass", strings.Join(noticed, ", "),
 				o.failingServer(noticed[0]))
@@ -115,6 +116,12 @@ func (o *Oracle) failingServer(id string) string {
 		}
 	}
 	return ""
+}
+
+// realServerPasses reports whether a scenario has passed on the real server.
+func (o *Oracle) realServerPasses(id string) bool {
+	return slices.ContainsFunc(o.report.Results,
+		func(r reports.Result) bool { return r.Case == id && r.Target == o.name && r.Verdict == reports.Pass })
 }
 
 // Believed returns an oracle that accepts all scenarios, for callers that have just checked them without a defect.

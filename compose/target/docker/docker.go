@@ -233,7 +233,10 @@ func (c *Cluster) start(ctx context.Context, topology target.Topology) error {
 	for try := 1; ; try++ {
 		knewWaiver := c.image.needsWaiver.Load()
 		err := c.startOnce(ctx, topology)
-		if err == nil || try == tries || !isPortTaken(err) && (knewWaiver || !c.image.learnWaiver(err)) {
+		if err == nil || try == tries {
+			return err
+		}
+		if lackedWaiver := !knewWaiver && c.image.learnWaiver(err); !lackedWaiver && !isPortTaken(err) {
 			return err
 		}
 		if err := c.removeContainers(); err != nil {

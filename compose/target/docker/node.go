@@ -22,6 +22,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/internal/exits"
 )
 
 // Node is one container of a cluster. It implements all abilities.
@@ -41,11 +42,13 @@ type Node struct {
 	how       string        // exit state
 	isGone    bool          // we have killed it; the engine may not have noticed yet
 	isFrozen  bool          // paused by the engine, which then also has to resume or kill it
+	exits     exits.History
 }
 
 var (
-	_ target.AbleNode   = (*Node)(nil)
-	_ target.FileEditor = (*Node)(nil)
+	_ target.AbleNode     = (*Node)(nil)
+	_ target.FileEditor   = (*Node)(nil)
+	_ target.ExitReporter = (*Node)(nil)
 )
 
 func newNode(c *Cluster, name string, port *target.Port, options map[string]string) *Node {
@@ -83,6 +86,26 @@ func (n *Node) announce(front target.Front) (err error) {
 	n.announcedBus = target.FrontBusPort(front, n.announced)
 	n.options = target.Merge(n.options, target.FrontOptions(front, n.announced))
 	return nil
+}
+
+// Exits implements target.ExitReporter.
+func (n *Node) Exits() []target.Exit {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if n.isGone {
+		_ = n.request(context.Background(), n.awaitEnd) // an engine that is stuck fails the next request too
+	}
+	n.noteExit()
+	return n.exits.All()
+}
+
+// noteExit records the status of the container if the engine has reported its end.
+func (n *Node) noteExit() {
+	select {
+	case <-n.ended:
+		n.exits.Ended(n.how)
+	default:
+	}
 }
 
 // Kill implements target.Killer. It does nothing if the node is down.
@@ -283,6 +306,8 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.request(ctx, func(ctx context.Context) error { return n.container.Start(ctx) }); err != nil {
 		return fmt.Errorf("starting node %s: %w", n.name, err)
 	}
+	n.noteExit()
+	n.exits.Started()
 	n.watch()
 	alive := func() error {
 		select {
@@ -294,6 +319,7 @@ func (n *Node) start(ctx context.Context) error {
 	}
 	err := n.cluster.awaitPong(ctx, n.port.Addr(), alive)
 	if err == nil {
+		n.exits.Ready()
 		return nil
 	}
 	err = errors.Join(err, n.signal(context.WithoutCancel(ctx), "SIGKILL"))
@@ -332,6 +358,11 @@ func (n *Node) end(ctx context.Context, doing, signal string) error {
 func (n *Node) signal(ctx context.Context, signal string) error {
 	if n.isDown() {
 		return nil
+	}
+	if signal == "SIGKILL" {
+		n.exits.Killing()
+	} else {
+		n.exits.Stopping()
 	}
 	if !n.isFrozen {
 		if sent, err := n.endDirectly(ctx, signal); sent {

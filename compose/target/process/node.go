@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/target/internal/exits"
 )
 
 // pollInterval is the interval for checking what the system does not report by itself.
@@ -40,12 +42,15 @@ type Node struct {
 	port      *target.Port
 	announced int     // client port that its front announces, or 0
 	ran       bool    // it has answered once
+	waived    bool    // its last start had the waiver of package busguard
 	running   Process // nil before the first start
+	exits     exits.History
 }
 
 var (
-	_ target.AbleNode   = (*Node)(nil)
-	_ target.FileEditor = (*Node)(nil)
+	_ target.AbleNode     = (*Node)(nil)
+	_ target.FileEditor   = (*Node)(nil)
+	_ target.ExitReporter = (*Node)(nil)
 )
 
 func newNode(name string, c *Cluster, command *command, program string, options map[string]string) (*Node, error) {
@@ -96,6 +101,21 @@ func (n *Node) ExitStatus() string {
 		return ""
 	}
 	return n.running.State()
+}
+
+// Exits implements target.ExitReporter.
+func (n *Node) Exits() []target.Exit {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.noteExit()
+	return n.exits.All()
+}
+
+// noteExit records the status of the process if it has ended.
+func (n *Node) noteExit() {
+	if n.running != nil && !n.isRunning() {
+		n.exits.Ended(n.running.State())
+	}
 }
 
 // Kill implements target.Killer. It does nothing if the node is down.
@@ -265,7 +285,7 @@ func (n *Node) start(ctx context.Context) error {
 	}
 	args := append([]string{n.program}, n.command.expand(n, options)...)
 	err := n.startIn(ctx, n.dir, args)
-	if ended := (*target.EndedError)(nil); errors.As(err, &ended) && n.command.mayNeedWorkDir() {
+	if ended := (*target.EndedError)(nil); errors.As(err, &ended) && !n.ran && n.command.mayNeedWorkDir() {
 		os.Remove(n.logFile()) // the output of the failed attempt would appear twice
 		if err = n.startIn(ctx, "", args); err == nil {
 			n.command.needsWorkDir.Store(true)
@@ -293,10 +313,13 @@ func (n *Node) startIn(ctx context.Context, dir string, args []string) error {
 	if err != nil {
 		return err
 	}
+	n.noteExit()
 	n.running = running
+	n.exits.Started()
 	if err := n.awaitReady(ctx); err != nil {
 		return errors.Join(err, n.kill(context.WithoutCancel(ctx)))
 	}
+	n.exits.Ready()
 	return nil
 }
 
@@ -342,6 +365,7 @@ func (n *Node) kill(ctx context.Context) error {
 	if !n.isRunning() {
 		return nil
 	}
+	n.exits.Killing()
 	if err := n.running.Kill(); err != nil {
 		return fmt.Errorf("killing node %s: %w", n.name, err)
 	}
@@ -351,6 +375,10 @@ func (n *Node) kill(ctx context.Context) error {
 func (n *Node) stop(ctx context.Context) error {
 	if !n.isRunning() {
 		return nil
+	}
+	n.exits.Stopping()
+	if runtime.GOOS == "windows" { // it has no request to stop
+		n.exits.Killing()
 	}
 	if err := n.running.Terminate(); err != nil {
 		return fmt.Errorf("stopping node %s: %w", n.name, err)

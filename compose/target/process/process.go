@@ -248,8 +248,6 @@ type Cluster struct {
 	given bool          // the nodes were given the topology
 	disks *target.Disks // nil if the nodes have none of their own
 	once  sync.Once
-
-	waived sync.Map // the nodes whose last start had the waiver of package busguard
 }
 
 // mountDisks mounts a disk over the folder of every node.

@@ -60,8 +60,9 @@ func (c *command) setsGuard() bool {
 // prepareWaiver adds the waiver to {conf}. If only the node's last program needed it, it removes it from the node's
 // configuration files instead.
 func (n *Node) prepareWaiver() error {
-	if n.command.waives(n.options) {
-		n.cluster.waived.Store(n, true)
+	hadWaiver := n.waived
+	n.waived = n.command.waives(n.options)
+	if n.waived {
 		return n.editConf(func(text string) string {
 			if guardLine.MatchString(text) {
 				return text
@@ -69,7 +70,7 @@ func (n *Node) prepareWaiver() error {
 			return waiverLine + text
 		})
 	}
-	if _, had := n.cluster.waived.LoadAndDelete(n); !had {
+	if !hadWaiver {
 		return nil
 	}
 	remove := func(text string) string { return strings.ReplaceAll(text, waiverLine, "") }

@@ -5,6 +5,7 @@
     + if .version == "255.255.255" then ", on its way to \(.name | sub("^[a-z]+-"; ""))" else " \(.version // "")" end;
   def reason: .declared.reason // "" | sub(" \\(profile [^)]*\\)$"; "");
   def wanting($kind): [$r.results[] | select(.verdict == "unsupported" and .lacking.name == $kind).case] | unique | length;
+  def retried($target): [$r.results[] | select(.target == $target and .stalled)] | length;
   def others($target):
     count($target; "fail") + count($target; "harness-error") + count($target; "inconclusive") + count($target; "flaky");
   [$r.results[] | select(.verdict | IN("pass", "unsupported", "not-run") | not)]
@@ -13,10 +14,11 @@
   "",
   "\($r.cases | length) scenarios in random order, \($r.started[:10]).",
   "",
-  "| server | profile | pass | unsupported | known deviation | other red |",
-  "| :-- | :-- | --: | --: | --: | --: |",
+  "| server | profile | pass | unsupported | known deviation | other red | needed a retry |",
+  "| :-- | :-- | --: | --: | --: | --: | --: |",
   ($r.targets[] | "| \(named) | \(if .profile then "`\(.profile)`" else "" end) "
-    + "| \(count(.name; "pass")) | \(count(.name; "unsupported")) | \(count(.name; "deviation")) | \(others(.name)) |"),
+    + "| \(count(.name; "pass")) | \(count(.name; "unsupported")) | \(count(.name; "deviation")) | \(others(.name)) "
+    + "| \(retried(.name)) |"),
   "",
   "Unsupported is what a release does not have or has decided otherwise ([versions.md](../../../docs/generated/versions.md))"
     + (if wanting("tls") > 0 then ", and \(wanting("tls")) scenarios with TLS, which these servers were built without" else "" end)

@@ -32,9 +32,24 @@ var (
 	redisStart = regexp.MustCompile(`^\d+:C .*(WARNING|is starting)`)
 )
 
+// checkerReport matches the first line of a finding of a sanitizer or of Valgrind, and a panic of a Rust thread. The
+// server may go on after these. Valgrind's "possibly lost" is left out: every pointer into a block causes it.
+var checkerReport = regexp.MustCompile(`(ERROR|WARNING|FATAL|SUMMARY): \w+Sanitizer|` +
+	`^==[\d:. ]+== +(Invalid (read|write|free)|Mismatched free|Conditional jump|Use of uninitialised|Syscall param|` +
+	`Source and destination overlap|Jump to the invalid|Argument .* fishy|Possible data race|` +
+	`Conflicting (load|store)|.* are definitely lost|definitely lost: [1-9])|` +
+	`\bthread '.*' (\(\d+\) )?(panicked at|has overflowed its stack)`)
+
+// checkerMarkers are in every line that checkerReport matches, and are faster to find.
+var checkerMarkers = []string{"Sanitizer", "== ", "thread '"}
+
 func reportsCrash(line string) bool {
+	has := func(words string) bool { return strings.Contains(line, words) }
+	if slices.ContainsFunc(checkerMarkers, has) && checkerReport.MatchString(line) {
+		return true
+	}
 	return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") ||
-		slices.ContainsFunc(crashMarkers, func(words string) bool { return strings.Contains(line, words) })
+		slices.ContainsFunc(crashMarkers, has)
 }
 
 // CrashIn returns the first crash in a log, or nil.
@@ -66,15 +81,4 @@ func CrashIn(log string) *Crash {
 		}
 	}
 	return crash
-}
-
-// Crash describes the first crash of a node that the scenario does not allow: its cause, and its stack on further
-// lines. It returns "" if no node has crashed.
-func (c *Cluster) Crash() string {
-	for _, m := range c.Members {
-		if crash := CrashIn(strings.TrimPrefix(m.log(), m.ExcusedLog)); crash != nil {
-			return strings.Join(append([]string{"node " + m.Name + " crashed: " + crash.Cause}, crash.Stack...), "\n")
-		}
-	}
-	return ""
 }

@@ -59,3 +59,26 @@ func TestEvidenceHasBothEndsOfALongCrashReport(t *testing.T) {
 		t.Errorf("the evidence is\n%s", tail)
 	}
 }
+
+func TestReportsOfCheckers(t *testing.T) {
+	for line, isReport := range map[string]bool{
+		"==7==ERROR: LeakSanitizer: detected memory leaks":                       true,
+		"==7==WARNING: MemorySanitizer: use-of-uninitialized-value":              true,
+		"WARNING: ThreadSanitizer: data race (pid=7)":                            true,
+		"==7== Invalid write of size 8":                                          true,
+		"==00:00:00:01.250 7== Conditional jump or move depends on":              true,
+		"==7== 64 bytes in 1 blocks are definitely lost in loss record 1 of 2":   true,
+		"==7==    definitely lost: 64 bytes in 1 blocks":                         true,
+		"thread 'worker' panicked at src/bus.rs:10:5:":                           true,
+		"thread 'main' (4711) panicked at src/main.rs:2:5:":                      true,
+		"==7==    definitely lost: 0 bytes in 0 blocks":                          false,
+		"==7== 64 bytes in 1 blocks are possibly lost in loss record 1 of 2":     false,
+		"==7== Memcheck, a memory error detector":                                false,
+		"==7== Process terminating with default action of signal 15 (SIGTERM)":   false,
+		"7:M 29 Dec 2026 12:00:00.000 # Invalid read of a frame from thread 'a'": false,
+	} {
+		if got := CrashIn("ready\n"+line+"\n") != nil; got != isReport {
+			t.Errorf("%q: a report is %t", line, got)
+		}
+	}
+}

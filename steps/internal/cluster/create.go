@@ -17,6 +17,9 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
+// silentStart is how long targets wait for the first answer of a node.
+const silentStart = time.Minute
+
 // create starts nodes, or finds existing ones, and forms the cluster.
 func (p *Pool) create(ctx context.Context, s catalogue.Shape) (*Cluster, error) {
 	kit, err := p.ownKit(s)
@@ -29,12 +32,19 @@ func (p *Pool) create(ctx context.Context, s catalogue.Shape) (*Cluster, error) 
 	if p.Exists {
 		start = p.find
 	}
+	began := time.Now()
 	started, err := start(ctx, s)
+	// No stall keeps a process silent for so long, while a container may wait for its engine.
+	if errors.Is(err, context.DeadlineExceeded) && time.Since(began) >= silentStart && p.Target.Kind() == "exec" {
+		hang := hung("", "a node hangs while it starts: "+err.Error())
+		err = &verdict.BrokenNodes{Err: err, Breakdowns: []error{hang}}
+	}
 	if err != nil {
 		return nil, errors.Join(err, kit.Close())
 	}
 	c, err := p.build(ctx, started, s)
 	if err != nil {
+		err = &verdict.BrokenNodes{Err: err, Breakdowns: BreakdownsOf(ctx, started)}
 		return nil, errors.Join(err, started.Close(), kit.Close())
 	}
 	c.ownKit = kit
@@ -110,6 +120,7 @@ func checkAnnouncesProxy(ctx context.Context, started target.Cluster) error {
 	for _, n := range started.Nodes() {
 		reply, err := target.Ask(ctx, n.Addr(), "CLUSTER", "NODES")
 		if err != nil {
+			err = &verdict.BrokenNodes{Err: err, Breakdowns: BreakdownsOf(ctx, started)}
 			return errors.Join(err, started.Close())
 		}
 		lines, err := wire.ParseNodes(reply.Text)
@@ -188,18 +199,21 @@ func (p *Pool) build(ctx context.Context, started target.Cluster, s catalogue.Sh
 
 // notFormed blames the server for an error of a request that prepares its nodes.
 func (c *Cluster) notFormed(err error) error {
-	return &verdict.FormError{Err: fmt.Errorf("the cluster did not form: %w", err), Logs: c.logTails()}
+	return &verdict.FormError{Err: fmt.Errorf("%w: %w", verdict.ErrNotFormed, err), Logs: c.logTails()}
 }
 
 // StartNodes starts the nodes of a target. Another process may take a port at the wrong moment, so a start that fails
-// early is tried again.
+// early is tried again, unless a node has crashed.
 func StartNodes(ctx context.Context, t target.Target, topology target.Topology) (target.Cluster, error) {
 	const soon = 30 * time.Second
 	began := time.Now()
 	started, err := t.Start(ctx, topology)
 	var unavailable *target.Unavailable
-	if err != nil && !errors.As(err, &unavailable) && time.Since(began) < soon {
+	if err != nil && !errors.As(err, &unavailable) && crashAtStart(err) == nil && time.Since(began) < soon {
 		started, err = t.Start(ctx, topology)
+	}
+	if crash := crashAtStart(err); crash != nil {
+		err = &verdict.BrokenNodes{Err: err, Breakdowns: []error{crash}}
 	}
 	if err != nil {
 		return nil, &verdict.StartError{Err: err}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -39,6 +40,12 @@ func (m *Member) log() string {
 	return text
 }
 
+// LogEnd returns the last lines of the node's log.
+func (m *Member) LogEnd(count int) string {
+	lines := strings.Split(strings.TrimSpace(m.log()), "\n")
+	return strings.Join(lines[max(0, len(lines)-count):], "\n")
+}
+
 // logTail returns the end of the node's log. The report of a crash is long and begins with its cause, so the lines
 // around that beginning are kept too.
 func (m *Member) logTail() string {
@@ -68,4 +75,24 @@ func (c *Cluster) logTails() string {
 		text.WriteString("\nthe log of " + m.Name + " ends:\n" + strings.Join(tail[max(0, len(tail)-lines):], "\n"))
 	}
 	return text.String()
+}
+
+// FactChained says that a node follows another that is a replica itself.
+const FactChained = "replica-of-replica"
+
+// FactsIn returns what the views at a failure show about its cause.
+func FactsIn(views []reports.NodeView) []string {
+	follows := map[string]string{} // by id, as each node says of itself
+	for _, v := range views {
+		lines, _ := wire.Lenient.Nodes(v.ClusterNodes) // what cannot be read shows nothing
+		if i := slices.IndexFunc(lines, func(l wire.NodeLine) bool { return l.HasFlag("myself") }); i >= 0 {
+			follows[lines[i].ID] = lines[i].PrimaryID
+		}
+	}
+	for _, primary := range follows {
+		if follows[primary] != "" {
+			return []string{FactChained}
+		}
+	}
+	return nil
 }

@@ -173,11 +173,11 @@ func (c *Cluster) await(ctx context.Context, holds func(context.Context) error) 
 			return nil
 		}
 		if ctx.Err() == nil && c.progress.note(err) {
-			return fmt.Errorf("the cluster did not form, and nothing has changed for %s: %w", c.progress.patience, err)
+			return fmt.Errorf("%w, and nothing has changed for %s: %w", verdict.ErrNotFormed, c.progress.patience, err)
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the cluster did not form in time: %w", err)
+			return fmt.Errorf("%w in time: %w", verdict.ErrNotFormed, err)
 		case <-time.After(NextPoll(time.Since(began))):
 		}
 	}

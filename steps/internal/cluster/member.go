@@ -39,7 +39,11 @@ type Member struct {
 	Unwritable  bool       // the scenario prevents it from writing nodes.conf
 	Epochs      epochs
 	Shard       string // its shard id, once a step has read it
-	ExcusedLog  string // the start of its log, with a failed assertion that the scenario allows
+
+	Allowed      Allowance
+	excusedLog   string // the start of its log, with a failed assertion that the scenario allows
+	excusedExits int    // how many of its first exits were allowed
+	isBroken     bool   // its crash or hang has been reported
 
 	mutex    sync.Mutex // one request at a time
 	listener func(wire.Exchange)

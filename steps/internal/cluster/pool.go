@@ -39,6 +39,9 @@ type PoolOptions struct {
 
 	// OnLeftover is called with the last scenario of a cluster that could not be cleaned up.
 	OnLeftover func(*catalogue.Scenario, error)
+	// OnBreakdowns is called with the last scenario of a cluster whose nodes have crashed or hung since it ended. The
+	// scenario is nil for a cluster that none has used.
+	OnBreakdowns func(*catalogue.Scenario, []error)
 }
 
 // Pool provides the clusters of one target. A cluster that is unchanged after a scenario is reused, and clusters for
@@ -309,6 +312,9 @@ func (p *Pool) GiveBack(c *Cluster, restored bool, by *catalogue.Scenario) {
 		p.closing.Go(func() { p.closeAfter(c, by) })
 		return
 	}
+	for _, m := range c.started() {
+		m.revokeAllowance()
+	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	p.offer(c.Shape, &pooled{ready: time.Now(), cluster: c, last: by})
@@ -358,11 +364,21 @@ func (p *Pool) closePooled(item *pooled) {
 	if item.cluster != nil {
 		p.closeAfter(item.cluster, item.last)
 	}
+	p.reportBreakdowns(nil, verdict.BreakdownsIn(item.err))
 }
 
-// closeAfter closes a cluster. It reports any process, file, container or port that is left, with the last scenario
-// that used the cluster.
+func (p *Pool) reportBreakdowns(last *catalogue.Scenario, found []error) {
+	if len(found) > 0 && p.OnBreakdowns != nil {
+		p.OnBreakdowns(last, found)
+	}
+}
+
+// closeAfter closes a cluster. It reports nodes that have broken down, and any process, file, container or port that
+// is left, with the last scenario that used the cluster.
 func (p *Pool) closeAfter(c *Cluster, last *catalogue.Scenario) {
+	if !p.Exists {
+		p.reportBreakdowns(last, c.Breakdowns(context.Background(), ""))
+	}
 	if err := c.Close(); err != nil && p.OnLeftover != nil {
 		p.OnLeftover(last, fmt.Errorf("invariant: something was left behind when the cluster was closed: %w", err))
 	}

@@ -17,7 +17,7 @@ import (
 // This file compares a node's answers about its cluster: clients use one command and tools another, and all must agree.
 // Commands that a node does not have are left out.
 
-const ruleAnswers = "the answers of a node about its cluster agree with each other"
+var ruleAnswers = rule{"answers-agree", "the answers of a node about its cluster agree with each other"}
 
 // compareAnswers compares the answers of each running node.
 func compareAnswers(ctx context.Context, c *cluster.Cluster) error {
@@ -85,8 +85,8 @@ func agreesWithInfo(ctx context.Context, v *cluster.View) error {
 		return nil
 	}
 	if role := strings.Replace(info["role"], "replica", "slave", 1); role != "" && !own.HasFlag(role) {
-		return verdict.Violated(v.Of.Name, "node %s is a %s in INFO, and %v in CLUSTER NODES", v.Of.Name, role,
-			own.Flags)
+		return verdict.Found("role:"+role,
+			verdict.Violated(v.Of.Name, "node %s is a %s in INFO, and %v in CLUSTER NODES", v.Of.Name, role, own.Flags))
 	}
 	return nil
 }
@@ -105,8 +105,8 @@ func agreesWithSlots(ctx context.Context, v *cluster.View) error {
 	for _, e := range entries {
 		for i, n := range e.Nodes {
 			if problem := roleMismatch(v, n.ID, i == 0); n.ID != "" && problem != "" {
-				return verdict.Violated(v.Of.Name, "node %s %s in CLUSTER SLOTS, and not in CLUSTER NODES", v.Of.Name,
-					problem)
+				return verdict.Found(v.Role(v.Cluster.NameOf(n.ID)), verdict.Violated(v.Of.Name,
+					"node %s %s in CLUSTER SLOTS, and not in CLUSTER NODES", v.Of.Name, problem))
 			}
 		}
 		if len(e.Nodes) > 0 {

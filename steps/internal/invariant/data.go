@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/access"
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
@@ -96,13 +97,13 @@ func dataAgrees(w *world.World) error {
 			inspectors = append(inspectors, p)
 		}
 	}
-	return w.Eventually(func() error {
+	return w.WrongData(w.Eventually(func() error {
 		err := dataProblem(w, inspectors)
 		if err != nil {
 			deleteExpired(inspectors)
 		}
 		return err
-	})
+	}))
 }
 
 // deleteExpired scans all keys, which makes primaries delete the expired ones. Until then, they count in DBSIZE but are
@@ -250,8 +251,8 @@ func (d *nodeData) owned(keys []string) []string {
 // matchesPrimary compares a replica with its primary.
 func matchesPrimary(d, primary *nodeData) error {
 	if d.offset != primary.offset {
-		return verdict.Violated(d.m.Name, "replica %s is at offset %q, and its primary %s at %q", d.m.Name, d.offset,
-			primary.m.Name, primary.offset)
+		return verdict.With(verdict.Detail{Class: reports.ClassTiming}, verdict.Violated(d.m.Name,
+			"replica %s is at offset %q, and its primary %s at %q", d.m.Name, d.offset, primary.m.Name, primary.offset))
 	}
 	if !slices.Equal(d.libraries, primary.libraries) {
 		return verdict.Violated(d.m.Name, "replica %s has the function libraries %q, and its primary %s %q", d.m.Name,

@@ -3,34 +3,43 @@ package invariant
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 
-	"github.com/clusterspec/clusterspec/compose/target"
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
-// invariants has what must hold, and the function that checks it.
+// rule is what must hold, with the id by which reports and known bugs refer to it.
+type rule struct{ id, text string }
+
+var ruleWrites = rule{"no-lost-write", "no acknowledged write is lost"}
+
+// invariants has each rule, and the function that checks it.
 var invariants = []struct {
-	rule  string
+	rule
 	holds func(*world.World) error
 }{
-	{"no node crashes", NoCrash},
-	{"a node votes once in an epoch", noDoubleVote},
-	{"the nodes agree with each other and with their nodes.conf", nodesAgree},
+	{rule{"one-vote", "a node votes once in an epoch"}, certainly(noDoubleVote)},
+	{rule{"nodes-agree", "the nodes agree with each other and with their nodes.conf"}, nodesAgree},
 	{ruleAnswers, answersAgree},
-	{"epochs never decrease", epochsNeverDecrease},
-	{"no acknowledged write is lost", noLostWrites},
-	{"each key is on the owner of its slot, and the same on its replicas", dataAgrees},
+	{rule{"epochs-rise", "epochs never decrease"}, certainly(epochsNeverDecrease)},
+	{ruleWrites, noLostWrites},
+	{rule{"data-agrees", "each key is on the owner of its slot, and the same on its replicas"}, dataAgrees},
+}
+
+// certainly marks the violations of a rule that holds however slow the machine is.
+func certainly(holds func(*world.World) error) func(*world.World) error {
+	return func(w *world.World) error { return verdict.With(verdict.Detail{Certain: true}, holds(w)) }
 }
 
 // Check returns the first broken invariant.
 func Check(w *world.World) error {
 	if w.Cluster == nil {
 		return nil
+	}
+	if err := NoCrash(w); err != nil {
+		return err
 	}
 	for _, i := range invariants {
 		if err := i.holds(w); err != nil {
@@ -44,26 +53,18 @@ func Check(w *world.World) error {
 }
 
 // breaking adds its rule to a violation.
-func breaking(rule string, err error) error {
+func breaking(r rule, err error) error {
 	if broken := (*verdict.Violation)(nil); errors.As(err, &broken) {
-		broken.Rule = rule
+		broken.Rule, broken.RuleID = r.text, r.id
 	}
 	return err
 }
 
-// NoCrash checks that no node has logged a crash.
+// NoCrash checks that no node has logged a crash or has ended without a reason.
 func NoCrash(w *world.World) error {
 	for _, m := range w.Cluster.Members {
-		reader, ok := m.Node.(target.LogReader)
-		if !ok {
-			continue
-		}
-		text, err := reader.Log()
-		if err != nil {
-			return fmt.Errorf("reading the log of node %s: %w", m.Name, err)
-		}
-		if crash := cluster.CrashIn(strings.TrimPrefix(text, m.ExcusedLog)); crash != nil {
-			return verdict.Violated(m.Name, "node %s logged %q", m.Name, crash.Cause)
+		if err := m.Crash(); err != nil {
+			return err
 		}
 	}
 	return nil

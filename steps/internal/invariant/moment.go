@@ -15,13 +15,13 @@ import (
 
 // This file has what must hold for each node at every moment, also while its cluster changes.
 
-const (
-	ruleServing = "a node serves and redirects keys as its CLUSTER NODES says"
-	ruleSaved   = "nodes.conf has what its node knows"
+var (
+	ruleServing = rule{"serves-as-listed", "a node serves and redirects keys as its CLUSTER NODES says"}
+	ruleSaved   = rule{"nodes-conf-current", "nodes.conf has what its node knows"}
 )
 
 var atEveryMoment = []struct {
-	rule  string
+	rule
 	holds func(context.Context, *cluster.View) error
 }{
 	{ruleAnswers, agreesWithInfo}, {ruleAnswers, agreesWithSlots}, {ruleAnswers, agreesWithShards},
@@ -161,8 +161,12 @@ func savesSettings(_ context.Context, v *cluster.View) error {
 			saved.Hostname = l.Hostname
 		}
 		if listed && !l.HasFlag("myself") && describe(l) != describe(saved) {
-			return verdict.Violated(v.Of.Name, "node %s knows %s with %s, and its nodes.conf has %s", v.Of.Name, name,
-				describe(l), describe(saved))
+			field := "nofailover"
+			if l.Hostname != saved.Hostname {
+				field = "hostname"
+			}
+			return verdict.Found(field, verdict.Violated(v.Of.Name,
+				"node %s knows %s with %s, and its nodes.conf has %s", v.Of.Name, name, describe(l), describe(saved)))
 		}
 	}
 	return nil

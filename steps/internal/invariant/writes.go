@@ -5,6 +5,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
@@ -19,6 +20,19 @@ func noLostWrites(w *world.World) error {
 	if mayLoseWrites(w) {
 		return nil
 	}
+	return verdict.With(verdict.Detail{Class: reports.ClassWrongData, Certain: true}, judgeWrites(w, lost))
+}
+
+// LostWrites checks only the writes of the background clients, for a scenario that has ended early.
+func LostWrites(w *world.World) error {
+	if w.Traffic == nil || mayLoseWrites(w) {
+		return nil
+	}
+	return breaking(ruleWrites, noLostWrites(w))
+}
+
+// judgeWrites returns a violation if keys have lost a write, or if no order explains the reads.
+func judgeWrites(w *world.World, lost []string) error {
 	if len(lost) > 0 {
 		const shown = 3
 		return verdict.Violated("",

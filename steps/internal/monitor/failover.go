@@ -14,11 +14,12 @@ const (
 )
 
 // The rules of Failover.
-const (
-	ruleDetection = "a failed primary is declared failed within two node timeouts"
-	ruleStart     = "a replica asks for votes as soon as its delay is over"
-	ruleWin       = "an election that nothing disturbs is won"
-	ruleOvertaken = "a replica whose election another one has overtaken does not wait for it to time out"
+var (
+	ruleDetection = Rule{"timely-detection", "a failed primary is declared failed within two node timeouts"}
+	ruleStart     = Rule{"timely-election", "a replica asks for votes as soon as its delay is over"}
+	ruleWin       = Rule{"election-won", "an election that nothing disturbs is won"}
+	ruleOvertaken = Rule{"election-restarted",
+		"a replica whose election another one has overtaken does not wait for it to time out"}
 )
 
 // Outage is the failure of a primary that has been replaced since.
@@ -72,8 +73,8 @@ func (h *History) Failover(o Outage) *Breach {
 	return nil
 }
 
-func late(rule, node, did string, took, bound time.Duration) *Breach {
-	return &Breach{Rule: rule, Node: node,
+func late(rule Rule, node, did string, took, bound time.Duration) *Breach {
+	return &Breach{Rule: rule, Node: node, IsTimed: true,
 		Text: fmt.Sprintf("node %s %s after %s, and %s is the limit", node, did, took.Round(time.Millisecond), bound)}
 }
 
@@ -82,15 +83,16 @@ func (h *History) lostElection(lost, next frame, delay time.Duration) *Breach {
 	overtaking := slices.DeleteFunc(h.arrived(claim, lost.from, next.at),
 		func(c frame) bool { return c.epoch < lost.epoch })
 	if len(overtaking) > 0 {
-		heard, how := overtaking[0], "heard"
+		heard, how, facts := overtaking[0], "heard", []string{FactRivalWon}
 		if slices.ContainsFunc(slices.Concat(h.arrived(hearsay, lost.from, heard.at),
 			h.arrived(update, lost.from, heard.at)), func(f frame) bool { return f.epoch == heard.epoch }) {
-			how = "first heard from others"
+			how, facts = "first heard from others", append(facts, FactHeardFromOthers)
 		}
 		if next.at.Sub(lost.at) >= h.retryAfter()-h.nodeTimeout && next.at.Sub(heard.at) > delay+h.nodeTimeout {
-			return &Breach{Rule: ruleOvertaken, Node: lost.from, Text: fmt.Sprintf("node %s had %s that %s has "+
-				"config epoch %d, and waited %s longer before it gave up its election in epoch %d", lost.from, how,
-				heard.from, heard.epoch, next.at.Sub(heard.at).Round(time.Millisecond), lost.epoch)}
+			return &Breach{Rule: ruleOvertaken, Node: lost.from, Facts: facts, IsTimed: true, Text: fmt.Sprintf(
+				"node %s had %s that %s has config epoch %d, and waited %s longer before it gave up its election in "+
+					"epoch %d", lost.from, how, heard.from,
+				heard.epoch, next.at.Sub(heard.at).Round(time.Millisecond), lost.epoch)}
 		}
 		return nil
 	}
@@ -98,7 +100,7 @@ func (h *History) lostElection(lost, next frame, delay time.Duration) *Breach {
 		return nil
 	}
 	voters := senders(h.arrived(vote, lost.from, next.at), func(v frame) bool { return v.epoch == lost.epoch })
-	return &Breach{Rule: ruleWin, Node: lost.from, Text: fmt.Sprintf(
+	return &Breach{Rule: ruleWin, Node: lost.from, IsTimed: true, Text: fmt.Sprintf(
 		"node %s got the votes of %v in epoch %d, which no other candidate used, and had to ask again",
 		lost.from, voters, lost.epoch)}
 }

@@ -2,6 +2,7 @@
 //
 //	history.go    what is kept of the frames
 //	rules.go      requirements of the form "this frame needs that earlier one"
+//	majority.go   the votes and failure reports that a decision needs
 //	failover.go   the time and the elections that a failover may take
 //
 // A frame is recorded before it is forwarded, so its effects are recorded after it. Frames that one node sends on
@@ -29,7 +30,11 @@ type History struct {
 	said     map[statement]bool
 	reigns   map[string]map[uint64]*reign // of each node, by its config epoch as a primary
 	restarts map[string]time.Time
+	resumes  map[string][]time.Time
 	lastSent map[string]time.Time
+	owners   map[string]time.Time // when each node was first seen with slots
+	roles    map[link][]role
+	reports  map[subject][]report
 }
 
 // frame is a frame, or one entry of its gossip.
@@ -40,13 +45,14 @@ type frame struct {
 
 // statement is what a frame says.
 type statement struct {
-	kind     kind
-	from, to string
-	about    string // the failed or suspected node, or the primary that a candidate would replace
-	epoch    uint64 // the current epoch of a request or vote, the config epoch of a claim
-	hasSlots bool   // the sender is a primary with slots
-	forced   bool
-	dropped  bool
+	kind      kind
+	from, to  string
+	about     string // the failed node, or the primary that a candidate would replace
+	epoch     uint64 // the current epoch of a request or vote, the config epoch of a claim
+	isPrimary bool   // the sender is
+	hasSlots  bool   // the sender is a primary with slots
+	forced    bool
+	dropped   bool
 }
 
 type kind int
@@ -54,14 +60,13 @@ type kind int
 const (
 	request kind = iota // for votes
 	vote
-	fail      // FAIL
-	suspicion // gossip that a node may be failing or has failed
-	rumour    // gossip that a node has failed
-	update    // a newer claim of another node
-	mfstart   // a replica asks its primary to pause
-	paused    // a primary says that it has paused
-	claim     // a primary announces slots with a config epoch
-	hearsay   // a replica announces the config epoch of its primary
+	fail    // FAIL
+	rumour  // gossip that a node has failed
+	update  // a newer claim of another node
+	mfstart // a replica asks its primary to pause
+	paused  // a primary says that it has paused
+	claim   // a primary announces slots with a config epoch
+	hearsay // a replica announces the config epoch of its primary
 )
 
 // reign is the time in which a primary announces one config epoch.
@@ -73,11 +78,23 @@ type reign struct {
 // New starts the history of a cluster. names has its nodes by id.
 func New(names map[string]string, primaries int, nodeTimeout time.Duration) *History {
 	return &History{nodeTimeout: nodeTimeout, names: names, primaries: primaries, said: map[statement]bool{},
-		reigns: map[string]map[uint64]*reign{}, restarts: map[string]time.Time{}, lastSent: map[string]time.Time{}}
+		reigns: map[string]map[uint64]*reign{}, restarts: map[string]time.Time{}, lastSent: map[string]time.Time{},
+		resumes: map[string][]time.Time{}, owners: map[string]time.Time{}, roles: map[link][]role{},
+		reports: map[subject][]report{}}
 }
 
 // Restarted records that a node starts again.
 func (h *History) Restarted(name string, at time.Time) { h.restarts[name] = at }
+
+// Resumed records that a paused node goes on.
+func (h *History) Resumed(name string, at time.Time) { h.resumes[name] = append(h.resumes[name], at) }
+
+// HasSlots records that a node is a primary with slots.
+func (h *History) HasSlots(name string, at time.Time) {
+	if _, isKnown := h.owners[name]; !isKnown {
+		h.owners[name] = at
+	}
+}
 
 // Add records a frame.
 func (h *History) Add(seen bus.Seen) {
@@ -86,7 +103,7 @@ func (h *History) Add(seen bus.Seen) {
 		return
 	}
 	h.latest, h.lastSent[seen.From] = seen.At, seen.At
-	s := statement{from: seen.From, to: seen.To, dropped: seen.Dropped,
+	s := statement{from: seen.From, to: seen.To, dropped: seen.Dropped, isPrimary: f.Flags&bus.FlagPrimary != 0,
 		hasSlots: f.Flags&bus.FlagPrimary != 0 && len(f.Slots) > 0}
 	if h.names[f.Sender] != seen.From { // it was reset, and may know too few nodes to count a majority
 		// Whoever meets it at its address declares its former id failed, without a majority.
@@ -96,9 +113,13 @@ func (h *History) Add(seen bus.Seen) {
 		h.newcomers = append(h.newcomers, seen.From)
 		delete(h.reigns, seen.From)
 	}
+	if !seen.Dropped {
+		h.noteRole(seen, s.hasSlots)
+		h.noteReports(seen, s.hasSlots)
+	}
 	add := func(k kind, about string, epoch uint64) {
 		s.kind, s.about, s.epoch = k, h.names[about], epoch
-		if slices.Contains([]kind{suspicion, rumour, paused, claim, hearsay}, k) && h.said[s] { // these repeat
+		if slices.Contains([]kind{rumour, paused, claim, hearsay}, k) && h.said[s] { // these repeat
 			return
 		}
 		h.said[s], h.frames = true, append(h.frames, frame{s, seen.At})
@@ -118,9 +139,6 @@ func (h *History) Add(seen bus.Seen) {
 	}
 	s.forced = false
 	for _, g := range f.Gossip {
-		if g.Flags&(bus.FlagPFail|bus.FlagFail) != 0 {
-			add(suspicion, g.ID, 0)
-		}
 		if g.Flags&bus.FlagFail != 0 {
 			add(rumour, g.ID, 0)
 		}
@@ -129,6 +147,7 @@ func (h *History) Add(seen bus.Seen) {
 		add(hearsay, f.Primary, f.ConfigEpoch)
 	}
 	if s.hasSlots {
+		h.HasSlots(seen.From, seen.At)
 		add(claim, "", f.ConfigEpoch)
 		// The first frames of a replica that has taken over may have the flag too: its manual failover has not ended.
 		if r := h.noteReign(seen); f.Message&bus.MessagePaused != 0 && seen.At.Sub(r.began) > h.nodeTimeout {

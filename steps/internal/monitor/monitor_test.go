@@ -63,7 +63,7 @@ func ruleOf(b *Breach) string {
 	if b == nil {
 		return ""
 	}
-	return b.Rule
+	return b.Rule.Text
 }
 
 func TestAFormerIDFailsWithoutAMajority(t *testing.T) {
@@ -145,8 +145,8 @@ func TestEachRuleNoticesItsBreach(t *testing.T) {
 	} {
 		s := newStage()
 		play(s)
-		if ruleOf(s.Breach()) != rules[i].text || !IsRule(rules[i].text) {
-			t.Errorf("want a breach of %q, got %+v", rules[i].text, s.Breach())
+		if ruleOf(s.Breach()) != rules[i].Text || s.Breach().IsTimed {
+			t.Errorf("want a breach of %q, got %+v", rules[i].Text, s.Breach())
 		}
 	}
 }
@@ -183,15 +183,15 @@ func TestFailoversAreJudgedByTheProtocolsDelays(t *testing.T) {
 		want            string
 	}{
 		"in time":            {2000, 1000, nil, 0, ""},
-		"noticed late":       {3500, 1000, nil, 0, ruleDetection},
-		"asks late":          {2000, 2500, nil, 0, ruleStart},
-		"lost for no reason": {2000, 1000, func(s *stage) { s.ask("A1", 7, "B") }, 5000, ruleWin},
+		"noticed late":       {3500, 1000, nil, 0, ruleDetection.Text},
+		"asks late":          {2000, 2500, nil, 0, ruleStart.Text},
+		"lost for no reason": {2000, 1000, func(s *stage) { s.ask("A1", 7, "B") }, 5000, ruleWin.Text},
 		"forced as the best one": {2000, 0, func(s *stage) {
 			s.send("A1", "B", bus.Frame{Type: bus.VoteRequest, CurrentEpoch: 7, Message: bus.MessageForce})
 			overtaken(s)
-		}, 5000, ruleOvertaken},
+		}, 5000, ruleOvertaken.Text},
 		"split votes":           {2000, 1000, func(s *stage) { s.ask("B1", 7); s.ask("A1", 7, "B") }, 5000, ""},
-		"overtaken, and waits":  {2000, 1000, overtaken, 5000, ruleOvertaken},
+		"overtaken, and waits":  {2000, 1000, overtaken, 5000, ruleOvertaken.Text},
 		"overtaken, asks again": {2000, 1000, overtaken, 1000, ""},
 	} {
 		s := newStage()

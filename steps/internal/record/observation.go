@@ -3,6 +3,7 @@ package record
 import (
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -54,8 +55,10 @@ type Played struct {
 	Observed []Observation
 	// Recording is nil unless it was asked for and the scenario has started.
 	Recording *Recording
-	// Stalled says that the scenario failed while this machine was stalled, so that its failure may mean nothing.
+	// Stalled says that the scenario failed while this machine was stalled.
 	Stalled bool
+	// KnownBugs are those of the target's release.
+	KnownBugs knownbug.Set
 }
 
 // Result returns the result of the scenario.

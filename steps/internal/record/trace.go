@@ -18,13 +18,14 @@ const (
 
 // Trace keeps the first and the last exchanges of the scenario's clients.
 type Trace struct {
-	mutex   sync.Mutex
-	first   []tracedExchange
-	last    []tracedExchange
-	dropped int
-	lasting atomic.Bool
-	polled  map[string]string // while a step polls: the last reply to each request
-	All     func(node string, e wire.Exchange)
+	mutex    sync.Mutex
+	first    []tracedExchange
+	last     []tracedExchange
+	dropped  int
+	lasting  atomic.Bool
+	requests requests
+	polled   map[string]string // while a step polls: the last reply to each request
+	All      func(node string, e wire.Exchange)
 
 	// Library takes the place of All for the exchanges of a library that is judged.
 	Library func(node string, e wire.Exchange)
@@ -73,6 +74,7 @@ func (t *Trace) AddOfLibrary(node string, e wire.Exchange) {
 func (t *Trace) keep(next tracedExchange) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
+	t.requests.note(next.node, next.Exchange)
 	switch {
 	case t.isRepeated(next):
 	case len(t.first) < traceFirst:

@@ -2,9 +2,7 @@ package storm
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
@@ -78,60 +76,6 @@ func (can abilities) all(names ...string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return !can[name] })
 }
 
-// probes returns scenarios by the ability that they show. In a mix, every kind of node must have it.
-func probes(isMix bool) map[string]string {
-	cluster, nodes := "a cluster of 1 primary", []string{"A"}
-	if isMix {
-		cluster, nodes = "a cluster of 3 primaries with 1 replica each", []string{"A", "B", "C", "A1", "B1", "C1"}
-	}
-	scenario := func(tags string, steps ...string) string {
-		return fmt.Sprintf("Feature: A probe\n%s\nScenario: A probe\nGiven %s\nThen %s\n", tags, cluster,
-			strings.Join(steps, "\nAnd "))
-	}
-	answers := func(request, reply string) (steps []string) {
-		for _, node := range nodes {
-			steps = append(steps, fmt.Sprintf("%q sent to node %s gives %s", request, node, reply))
-		}
-		return steps
-	}
-	all := map[string]string{
-		canImport:      scenario("", answers("CLUSTER MIGRATION STATUS ALL", "array []")...),
-		canMoveAtOnce:  scenario("", answers("CLUSTER GETSLOTMIGRATIONS", "array []")...),
-		canSelect:      scenario("@needs:"+canSelect, answers("SELECT 1", `simple "OK"`)...),
-		canPauseWrites: scenario("", answers("CLIENT PAUSE 1 WRITE", `simple "OK"`)...),
-		canSetTwo:      scenario("", answers("CONFIG SET timeout 0 tcp-keepalive 300", `simple "OK"`)...),
-		canDropKeys:    scenario("@since:7.2", answers("PING", `simple "PONG"`)...),
-		canScript:      scenario("@since:7.0", answers("EVAL return(1) 0", "integer 1")...),
-		// Older replicas count a time to live from when they get it, so that they differ from their primaries.
-		// Other servers keep whole seconds only.
-		canExpire: scenario("@since:7.0", `"SET hello 1 PXAT 4102444800123" sent to node A gives simple "OK"`,
-			`"PEXPIRETIME hello" sent to node A gives integer 4102444800123`),
-	}
-	for _, o := range slices.Concat(options, appendOptions,
-		[]option{saveOption, syncOption, slowOption, patientOption, noElections}) {
-		all[o.String()] = scenario("", o.step("every node"))
-	}
-	if isMix {
-		all[canUpgrade] = scenario("@needs:"+canRestart, "node A1 is restarted with the program of node B",
-			`"PING" sent to node A1 gives simple "PONG"`)
-	}
-	for _, part := range loadParts {
-		if part.command != "" { // a command that exists refuses the wrong number of arguments
-			all[part.words] = scenario("@since:7.0",
-				answers(part.command, `an error that begins with "ERR wrong number"`)...)
-		}
-	}
-	cluster = "a cluster of 3 primaries"
-	all[redirectsScripts] = scenario("",
-		`"EVAL return(1) 1 foo" sent to node A gives an error that begins with "MOVED"`)
-	all[canMoveDatabases] = scenario("@needs:"+canSelect+" @needs:"+canMoveAtOnce,
-		"audited clients write to 1 key in each of the slots 0", "slots 0-0 are moved atomically from node A to node B")
-	return all
-}
-
-// probesPerHistory is how many probes with one node take the room of a history.
-const probesPerHistory = 6
-
 // examine finds out what the target can do.
 func (s *search) examine(ctx context.Context) abilities {
 	can := abilities{}
@@ -143,23 +87,9 @@ func (s *search) examine(ctx context.Context) abilities {
 	for _, k := range kinds {
 		can[failsAlways(k)] = k.knownAs != "" && s.player.KnownFault(k.knownAs) != nil && len(s.Events) == 0
 	}
-	var names, features []string
-	isMix := s.player.Target().Kind == "mix"
-	room := cap(s.places)
-	if !isMix {
-		room *= probesPerHistory
-	}
-	places := make(chan struct{}, room)
-	for name, feature := range probes(isMix) {
-		names, features = append(names, name), append(features, feature)
-	}
-	for i, passed := range atOnce(features, func(feature string) bool {
-		places <- struct{}{}
-		defer func() { <-places }()
-		played, err := s.player.Play(ctx, feature, false)
-		return err == nil && played.Result().Verdict == reports.Pass
-	}) {
-		can[names[i]] = passed
+	s.probed = s.probeAll(ctx)
+	for _, p := range s.probed {
+		can[p.ability] = p.verdict == reports.Pass
 	}
 	can[canMoveAtOnce] = can[canMoveAtOnce] || can[canImport]
 	can[canPauseWrites] = can[canPauseWrites] && s.player.KnownFault("bus/dirty/3") == nil // it would crash every time

@@ -3,11 +3,11 @@ package storm
 import (
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/reports/text"
-	"github.com/clusterspec/clusterspec/steps/internal/cluster"
-	"github.com/clusterspec/clusterspec/steps/internal/monitor"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
 
@@ -20,66 +20,89 @@ type outcome struct {
 	reason  string
 
 	// The rest is set for a failure.
-	rule    string // that is broken
-	cause   string // the same for failures that differ only in names and numbers
-	round   int    // in which it failed
-	crashed bool
-	stack   []string // of the crash
-	// timeless says that no slowness of this machine explains it.
-	timeless bool
+	rule  string   // that is broken
+	cause string   // the same for failures that differ only in names and numbers
+	round int      // in which it failed
+	stack []string // of a crash
+	known *Known   // the bug of the release that explains it
+	// brokeDown says that a node has crashed or hangs, and isDismissed that a stall of this machine explains the failure.
+	brokeDown, isDismissed bool
 }
 
 // counts reports whether the outcome is a failure that the server has to answer for.
-func (o *outcome) counts() bool {
-	return o.verdict == reports.Fail && (o.timeless || !o.played.Stalled)
-}
+func (o *outcome) counts() bool { return o.verdict == reports.Fail && !o.isDismissed }
 
 func (o *outcome) fails(cause string) bool { return o.verdict == reports.Fail && o.cause == cause }
 
-// wrongData matches what an audit expects of the keys. The audit goes by the failovers that it has seen, whatever has
-// caused them.
-var wrongData = regexp.MustCompile(`^(every acknowledged write|no value|no write|acknowledged writes in|` +
-	`on every replica|ASKING that|the expiry|both writes)`)
+// revivedKeys is the warning of the controller with which a move fails by design (docs/control.md).
+var revivedKeys = &judge.Symptom{Step: "*the operation is completed", Got: []string{"*may have come back*"}}
 
-// excusedByController matches the warning with which an operation fails by design (docs/control.md).
-var excusedByController = regexp.MustCompile(`may have come back`)
-
-// judge decides what a run means.
-func judge(s *script, played *record.Played) *outcome {
-	result := played.Result()
-	o := &outcome{script: s, played: played, verdict: result.Verdict, reason: result.Reason, round: s.rounds}
-	at := slices.IndexFunc(result.Steps, func(step reports.Step) bool { return step.Error != "" })
+// outcomeOf decides what a run means.
+func outcomeOf(s *script, played *record.Played) *outcome {
+	x := played.Result()
+	o := &outcome{script: s, played: played, verdict: x.Verdict, reason: x.Reason, round: s.rounds}
+	at := slices.IndexFunc(x.Steps, func(step reports.Step) bool { return step.Error != "" })
 	if at >= 0 {
 		o.round = max(1, s.lines[at].round)
 	}
-	for _, node := range result.Nodes {
-		if crash := cluster.CrashIn(node.Log); crash != nil && o.verdict != reports.NotRun {
-			o.verdict, o.crashed, o.timeless, o.rule = reports.Fail, true, true, "no node crashes"
-			o.cause, o.stack = "a node crashes: "+generalized(crash.Cause), crash.Stack
-			o.reason = "node " + node.Name + " crashed: " + crash.Cause
-			return o
-		}
-	}
-	if o.verdict == reports.HarnessError && played.Stalled { // such as a node that has not started in time
+	o.isDismissed = played.Stalled && judge.Decide(x, judge.Excuse{Kind: judge.Dismissed}).IsExcused()
+	if o.verdict == reports.HarnessError && o.isDismissed { // such as a node that has not started in time
 		o.verdict, o.reason = reports.Inconclusive, "this machine has stalled: "+o.reason
 	}
 	if o.verdict != reports.Fail {
 		return o
 	}
-	if f := result.Failure; f != nil && f.Rule != "" { // it is broken, whichever step has waited meanwhile
-		o.rule, o.cause, o.timeless = f.Rule, generalized(text.FirstLine(result.Reason)), monitor.IsRule(f.Rule)
+	x.Failure.Facts = append(x.Failure.Facts, o.facts()...)
+	o.describe(x.Failure, at)
+	if bug := played.KnownBugs.InStorm(x); bug != nil {
+		o.known = &Known{Fault: bug.Declared().Reason, Source: bug.Source, Scenario: bug.IDs()[0]}
 		return o
 	}
-	expected := text.FirstLine(result.Reason) // of a cluster that does not form
-	if result.Failure != nil && len(result.Failure.Expected) > 0 {
-		expected = result.Failure.Expected[0]
+	excuses := []judge.Excuse{{Kind: judge.EndedEarly, Only: revivedKeys}}
+	if at >= 0 && x.Failure.Rule == "" && o.noLongerFits(at) { // a rule is broken whichever step has waited meanwhile
+		excuses = append(excuses, judge.Excuse{Kind: judge.EndedEarly})
 	}
-	o.cause, o.timeless = generalized(expected), wrongData.MatchString(expected)
-	o.rule = "expected " + expected
+	o.verdict = judge.Decide(x, excuses...).Verdict
+	return o
+}
+
+// noLongerFits reports whether a step may fail because the cluster has taken another course than the history assumes.
+func (o *outcome) noLongerFits(step int) bool {
+	role := o.script.lines[step].role
+	return role == premise || (role == action && hadFailover(o.played, o.script, step))
+}
+
+// describe sets the rule, the cause and the reason from the worst failure. at is the step that has failed, or -1.
+func (o *outcome) describe(first *reports.Failure, at int) {
+	f := first
+	if !f.Class.IsSevere() && len(f.Also) > 0 {
+		f, at = &first.Also[0], -1
+	}
+	o.brokeDown = first.Crash != "" || f.Class == reports.ClassCrash || f.Class == reports.ClassHang
+	switch {
+	case first.Crash != "":
+		lines := strings.Split(first.Crash, "\n")
+		o.rule, o.cause, o.reason, o.stack = "no node crashes", generalized(lines[0]), lines[0], lines[1:]
+	case f.Class == reports.ClassHang:
+		o.rule, o.cause = "no node hangs", "a node hangs"
+	case f.Rule != "":
+		o.rule, o.cause = f.Rule, generalized(text.FirstLine(f.Message))
+	default:
+		o.describeCheck(f, at)
+	}
+}
+
+// describeCheck is describe for the check of a step.
+func (o *outcome) describeCheck(f *reports.Failure, at int) {
+	expected := text.FirstLine(f.Message) // of a cluster that does not form
+	if len(f.Expected) > 0 {
+		expected = f.Expected[0]
+	}
+	o.rule, o.cause = "expected "+expected, generalized(expected)
 	if at < 0 {
-		return o
+		return
 	}
-	l := s.lines[at]
+	s, l := o.script, o.script.lines[at]
 	switch {
 	case l.rule != "":
 		o.rule, o.cause = l.rule, generalized(l.rule)
@@ -89,12 +112,34 @@ func judge(s *script, played *record.Played) *outcome {
 	if e := s.round.events; l.round == s.rounds && len(e) > 0 && e[0].kind.class == final {
 		o.cause = e[0].kind.name + ": " + o.cause // each operation has faults of its own
 	}
-	if l.role == premise || l.role == action && hadFailover(played, s, at) ||
-		excusedByController.MatchString(o.reason) {
-		o.verdict = reports.Inconclusive
-	}
 	o.reason = l.text + ": " + o.reason
-	return o
+}
+
+// stateFacts has the fact that each observed state gives a later failure.
+var stateFacts = map[record.State]string{
+	record.AutomaticFailover: "after-failover", record.PlannedFailover: "after-failover",
+	record.ForcedFailover: "after-failover", record.ReplicaMoved: "after-replica-move",
+}
+
+// facts returns what the history has done before its failure, for the preconditions of known bugs.
+func (o *outcome) facts() (facts []string) {
+	if s := o.script; o.round > 0 {
+		for _, e := range s.compatible(s.history.rounds[o.round-1], s.can) {
+			facts = append(facts, "during:"+e.kind.name)
+		}
+	}
+	for _, seen := range o.played.Observed {
+		if fact := stateFacts[seen.State]; fact != "" {
+			facts = append(facts, fact)
+		}
+	}
+	for _, fault := range o.played.Result().Timeline.Faults {
+		if fault.Kind == "restart" {
+			facts = append(facts, "after-restart")
+		}
+	}
+	slices.Sort(facts)
+	return slices.Compact(facts)
 }
 
 // hadFailover reports whether an automatic failover has changed the roles in the round of a step.
@@ -111,44 +156,4 @@ var particulars = regexp.MustCompile(`\b[0-9a-f]{40}\b|"\{[^"]*"|\b[A-Z]\d?\b(, 
 func generalized(message string) string {
 	const longest = 120
 	return text.OneLine(particulars.ReplaceAllString(message, "…"), longest)
-}
-
-// knownFaults has the rules and reasons by which a storm shows faults of released servers, each with the scenario
-// for which features/profiles.yaml lists the fault, and what else the history must have needed.
-var knownFaults = []struct {
-	reason   *regexp.Regexp
-	scenario string
-	needs    []string
-}{
-	{regexp.MustCompile(`expected no replica of a replica`), "partition/frames/21", nil},
-	{regexp.MustCompile(`had suspected, just after its start`), "failure/detection/13", nil},
-	{regexp.MustCompile(`^a primary without slots has no say|^a node is declared failed only`),
-		"failure/detection/7", nil},
-	{regexp.MustCompile(`^CLUSTER FAILOVER succeeds in a healthy cluster`), "failure/again/1", nil},
-	{regexp.MustCompile(`^a primary at whose address another node answers`), "failure/usurped/2", nil},
-	{regexp.MustCompile(`^a replica that has missed the last epoch`), "bus/votes/15", nil},
-	{regexp.MustCompile(`^a replica whose election another one has overtaken`), "failure/votes/2", nil},
-	{regexp.MustCompile(`and late votes of .* for an earlier one`), "bus/elections/14", nil},
-	{regexp.MustCompile(`had first heard from others that`), "failure/overtaken/3", nil},
-	{regexp.MustCompile(`calls \w+ a primary in CLUSTER SLOTS, and not in CLUSTER NODES`), "bus/successors/7", nil},
-	{regexp.MustCompile(`nofailover (true, .* false|false, .* true)$`), "endpoints/saved/1/2", nil},
-	{regexp.MustCompile(`crashed: .*(isPausedActions|areClientsPaused)`), "bus/dirty/3", nil},
-	{regexp.MustCompile(`corrupted cluster config file`), "setup/nodesconf/7", nil},
-	{regexp.MustCompile(`^` + ruleTargetFollows), "failure/writes/17", nil},
-	{regexp.MustCompile(`same roles and slots on every node, got \w+ as a primary with slots .* as a primary with slots`),
-		"bus/claims/20", []string{canRestart}},
-	{regexp.MustCompile(`^expected a subscriber that gets messages(?s:.*)\}shard at node`), "pubsub/shard/18", nil},
-	{regexp.MustCompile(`expected no open slot, got slot \d+ importing`), "migration/closed/5", nil},
-	{regexp.MustCompile(`expected no open slot, got slot \d+ migrating`), "migration/closed/6", []string{canRestart}},
-}
-
-// knownFault returns the fault of the target's release that explains a failure, or nil.
-func knownFault(p Player, o *outcome) *Known {
-	for _, known := range knownFaults {
-		fault, lacks := p.KnownFault(known.scenario), func(n string) bool { return !slices.Contains(o.script.needs, n) }
-		if fault != nil && known.reason.MatchString(o.rule+"\n"+o.reason) && !slices.ContainsFunc(known.needs, lacks) {
-			return &Known{Fault: fault.Reason, Source: fault.Link, Scenario: known.scenario}
-		}
-	}
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/judge"
 	"github.com/clusterspec/clusterspec/reports"
 )
 
@@ -48,6 +49,7 @@ type search struct {
 	Options
 	player   Player
 	can      abilities
+	probed   []probeResult
 	allowed  []*kind
 	places   chan struct{} // one for each scenario that runs, and more for a large one
 	entering sync.Mutex
@@ -144,7 +146,7 @@ func (s *search) play(ctx context.Context, script *script, recorded bool) *outco
 	case err != nil:
 		return &outcome{script: script, verdict: reports.HarnessError, reason: err.Error()}
 	}
-	return judge(script, played)
+	return outcomeOf(script, played)
 }
 
 // investigate adds a failure to the finding with its cause. Unless that is settled, it repeats the history, and shrinks
@@ -154,15 +156,7 @@ func (s *search) investigate(ctx context.Context, number int, failed *outcome) {
 	h.rounds = h.rounds[:failed.round]
 	script := write(h, s.can)
 	var f *Finding
-	s.update(func() {
-		f = s.summary.findingFor(failed, knownFault(s.player, failed))
-		f.Histories = append(f.Histories, number)
-		f.witness(failed)
-		if f.script == nil {
-			f.show(script, failed)
-			s.Changed(s.summary, f)
-		}
-	})
+	s.update(func() { f = s.note(number, script, failed) })
 	s.examining.Lock()
 	defer s.examining.Unlock()
 	if f.examined || f.Known != nil {
@@ -189,6 +183,20 @@ func (s *search) investigate(ctx context.Context, number int, failed *outcome) {
 	}
 }
 
+// note adds a failure of a history to the finding with its cause. The caller holds the mutex.
+func (s *search) note(number int, script *script, failed *outcome) *Finding {
+	f := s.summary.findingFor(failed)
+	if !slices.Contains(f.Histories, number) {
+		f.Histories = append(f.Histories, number)
+	}
+	f.witness(failed)
+	if f.script == nil {
+		f.show(script, failed)
+		s.Changed(s.summary, f)
+	}
+	return f
+}
+
 // repeat runs a script that has failed once, and makes it that of the finding.
 func (s *search) repeat(ctx context.Context, f *Finding, script *script, failed *outcome, tries int) {
 	outcomes := atOnce(slices.Repeat([]int{0}, tries), func(int) *outcome { return s.play(ctx, script, true) })
@@ -202,6 +210,8 @@ func (s *search) repeat(ctx context.Context, f *Finding, script *script, failed 
 				f.Failures++
 				f.witness(o)
 				f.evidence(o)
+			} else if o.counts() && o.known == nil && (!failed.counts() || judge.IsSevere(o.played.Result())) {
+				s.note(f.Histories[len(f.Histories)-1], script, o) // it must not make the first failure look harmless
 			}
 		}
 		f.certain = f.certain || f.Failures == tries && s.summary.runs(reports.Pass) > s.summary.runs(reports.Fail)

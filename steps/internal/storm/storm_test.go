@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/internal/judge"
+	"github.com/clusterspec/clusterspec/internal/knownbug"
 	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/record"
 )
@@ -20,11 +22,12 @@ import (
 // fakePlayer has every ability, and decides by the text of a scenario at which step it fails.
 type fakePlayer struct {
 	// fails returns the text of the step that fails, or "", and whether the machine stalled meanwhile.
-	fails    func(feature string) (step string, stalled bool)
-	expected string
-	known    bool
-	lacks    []string
-	idle     bool // no state is reached
+	fails     func(feature string) (step string, stalled bool)
+	expected  string
+	known     bool
+	losesData bool
+	lacks     []string
+	idle      bool // no state is reached
 
 	mutex sync.Mutex
 }
@@ -61,8 +64,16 @@ func (p *fakePlayer) Play(_ context.Context, feature string, _ bool) (*record.Pl
 		if failing != "" && strings.Contains(step.Text, failing) {
 			result.Verdict, result.Reason = reports.Fail, "expected "+p.expected+", got <b>less</b>"
 			result.Failure, result.Steps[i].Error = &reports.Failure{Expected: []string{p.expected}}, result.Reason
+			result.Failure.Value, result.Failure.DependsOnTime = p.expected, !p.losesData
+			if p.losesData {
+				result.Failure.Class = reports.ClassWrongData
+			}
 			break
 		}
+	}
+	if p.known {
+		played.KnownBugs = knownbug.Set{{Bug: &knownbug.Bug{Scenarios: []knownbug.Sighting{{IDs: []string{"a/1"}}},
+			Storm: []judge.Symptom{{Got: []string{"no replica of a replica"}}}}}}
 	}
 	if !p.idle {
 		played.Observed = []record.Observation{{State: record.SlotMoved}}
@@ -83,12 +94,13 @@ func searchWith(t *testing.T, p *fakePlayer, histories int) *Summary {
 
 func TestShrinksToWhatMatters(t *testing.T) {
 	importThenRestart := regexp.MustCompile(`(?s)append-only.*MIGRATION IMPORT.*every node is restarted`)
-	s := searchWith(t, &fakePlayer{expected: "every acknowledged write", fails: func(feature string) (string, bool) {
+	fails := func(feature string) (string, bool) {
 		if importThenRestart.MatchString(feature) {
 			return "an audit", true // a stall does not excuse a loss
 		}
 		return "", false
-	}}, 300)
+	}
+	s := searchWith(t, &fakePlayer{expected: "every acknowledged write", losesData: true, fails: fails}, 300)
 	if code, _ := s.Verdict(); code != reports.ExitUnexpected || len(s.Findings) != 1 {
 		t.Fatalf("exit code %d with %d findings", code, len(s.Findings))
 	}
@@ -135,6 +147,8 @@ func TestVerdicts(t *testing.T) {
 			""},
 		"a known bug": {&fakePlayer{fails: once(false), expected: "no replica of a replica", known: true},
 			reports.ExitExpected, KnownFault},
+		"another failure of that release": {&fakePlayer{fails: always(recovery, false), known: true},
+			reports.ExitUnexpected, Confirmed},
 		"the same in another server": {&fakePlayer{fails: always(recovery, false), expected: "no replica of a replica"},
 			reports.ExitUnexpected, Confirmed},
 	} {
@@ -156,7 +170,7 @@ func TestOnlyAStallExcusesAHarnessError(t *testing.T) {
 	for stalled, want := range map[bool]reports.Verdict{false: reports.HarnessError, true: reports.Inconclusive} {
 		result := reports.Result{Verdict: reports.HarnessError, Reason: "node A has not started"}
 		report := &reports.Report{Results: []reports.Result{result}}
-		o := judge(&script{}, &record.Played{Stalled: stalled, Report: report})
+		o := outcomeOf(&script{}, &record.Played{Stalled: stalled, Report: report})
 		if o.verdict != want || !strings.Contains(o.reason, result.Reason) {
 			t.Errorf("stalled %t: %s, because %s", stalled, o.verdict, o.reason)
 		}
@@ -334,4 +348,35 @@ func TestTimeCountsAfterExamining(t *testing.T) {
 			t.Errorf("%d histories ran, want 2", len(s.Runs))
 		}
 	})
+}
+
+// expiryPlayer answers the probe of expiry times with another value.
+type expiryPlayer struct {
+	fakePlayer
+	value string
+}
+
+func (p *expiryPlayer) Play(ctx context.Context, feature string, recorded bool) (*record.Played, error) {
+	played, err := p.fakePlayer.Play(ctx, feature, recorded)
+	if strings.Contains(feature, "PEXPIRETIME") {
+		*played.Result() = reports.Result{Verdict: reports.Fail, Reason: p.value,
+			Failure: &reports.Failure{Class: reports.ClassWrongReply, Value: p.value}}
+	}
+	return played, err
+}
+
+func TestAProbeMayBeRefusedButNotWrong(t *testing.T) {
+	for value, want := range map[string]int{`error "ERR no"`: reports.ExitExpected,
+		"integer 4102444800000": reports.ExitExpected, "integer -2": reports.ExitUnexpected} {
+		s, err := Search(t.Context(), &expiryPlayer{value: value},
+			Options{Last: 1, Parallel: 1, Ended: func(*Summary, *Run) {}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var shown strings.Builder
+		s.WriteText(&shown, "")
+		if code, _ := s.Verdict(); code != want || !strings.Contains(shown.String(), value) {
+			t.Errorf("%s gives\n%s", value, &shown)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package storm
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reports"
@@ -21,11 +22,14 @@ type Summary struct {
 	// Acknowledged counts the audited writes, and Lost those of them that were lost as the protocol allows.
 	Acknowledged int `json:"acknowledged"`
 	Lost         int `json:"lost"`
-	// States has how often each state was reached, and LeftOut why the target cannot have a kind of event.
+	// States has how often each state was reached, and LeftOut why the target cannot have a kind of event,
+	// an option or a part of the load.
 	States   []Reached         `json:"states"`
 	LeftOut  map[string]string `json:"leftOut,omitempty"`
 	Findings []*Finding        `json:"findings"`
 	Runs     []*Run            `json:"histories"`
+	// FailedProbes has the reason for each probe that the server neither passed nor refused.
+	FailedProbes map[string]string `json:"failedProbes,omitempty"`
 }
 
 // Reached says how often the histories have reached a state.
@@ -53,8 +57,8 @@ type Status string
 
 // The statuses of findings.
 const (
-	// Confirmed is a crash, a failure that was seen twice and that no stall of this machine explains, or one that
-	// every repetition shows while most other histories pass.
+	// Confirmed is a crash, a hang, a failure that was seen twice and that no stall of this machine explains, or one
+	// that every repetition shows while most other histories pass.
 	Confirmed Status = "confirmed"
 	// KnownFault is a fault that the target's release is known to have.
 	KnownFault Status = "known"
@@ -92,7 +96,7 @@ type Finding struct {
 	timeline  *timeline
 	witnesses int  // failures that count
 	stalled   int  // failures that do not
-	certain   bool // a node has crashed, or no repetition passes although most other histories do
+	certain   bool // a node has crashed or hung, or no repetition passes although most other histories do
 	examined  bool
 }
 
@@ -113,7 +117,19 @@ func newSummary(t reports.Target, o *Options) *Summary {
 }
 
 func (s *Summary) noteAbilities(of *search) {
-	s.LeftOut = map[string]string{}
+	s.LeftOut, s.FailedProbes = map[string]string{}, map[string]string{}
+	for _, p := range s.Target.FailedProbes() {
+		s.FailedProbes[p.Probe] = p.Message
+	}
+	for _, p := range of.probed {
+		switch p.verdict {
+		case reports.Pass, reports.NotRun:
+		case reports.Unsupported:
+			s.LeftOut[p.ability] = p.reason
+		default:
+			s.FailedProbes[p.ability] = p.reason
+		}
+	}
 	for _, k := range of.allowed {
 		if t := of.player.Target(); len(of.Events) == 0 &&
 			(k.by == adapter && len(t.Operations) == 0 || slices.Contains(k.needs, canUpgrade) && t.Kind != "mix") {
@@ -152,13 +168,17 @@ func (s *Summary) add(number int, o *outcome) *Run {
 }
 
 // findingFor returns the finding with the cause of a failure, which may be new.
-func (s *Summary) findingFor(o *outcome, known *Known) *Finding {
+func (s *Summary) findingFor(o *outcome) *Finding {
+	name := o.script.name
 	for _, f := range s.Findings {
-		if f.Cause == o.cause && (f.Known == nil) == (known == nil) {
+		if f.Cause == o.cause && (f.Known == nil) == (o.known == nil) {
 			return f
 		}
+		if f.Name == name { // a repetition of its history has failed for another cause
+			name += "b"
+		}
 	}
-	f := &Finding{Name: o.script.name, Cause: o.cause, Known: known,
+	f := &Finding{Name: name, Cause: o.cause, Known: o.known,
 		FoundAfterMillis: time.Since(s.Started).Milliseconds()}
 	s.Findings = append(s.Findings, f)
 	return f
@@ -166,7 +186,7 @@ func (s *Summary) findingFor(o *outcome, known *Known) *Finding {
 
 // witness adds a failure, and decides the status.
 func (f *Finding) witness(o *outcome) {
-	f.certain = f.certain || o.crashed
+	f.certain = f.certain || o.brokeDown
 	if o.counts() {
 		f.witnesses++
 	} else {
@@ -249,6 +269,8 @@ func (s *Summary) Verdict() (code int, reason string) {
 	switch {
 	case s.count(Confirmed) > 0:
 		return reports.ExitUnexpected, text.Plural(s.count(Confirmed), "finding")
+	case len(s.FailedProbes) > 0:
+		return reports.ExitUnexpected, text.Plural(len(s.FailedProbes), "probe") + " failed"
 	case s.Interrupted:
 		return reports.ExitInconclusive, "the storm was interrupted"
 	case !s.Target.Joined && !s.Target.Broken:
@@ -266,7 +288,22 @@ func (s *Summary) Verdict() (code int, reason string) {
 	case !slices.ContainsFunc(s.States, func(r Reached) bool { return r.Times > 0 }):
 		return reports.ExitInconclusive, "no history reached an interesting state"
 	}
-	return reports.ExitExpected, "no finding in " + histories(s.played())
+	return reports.ExitExpected, "no finding in " + histories(s.played()) + text.After("; ", s.excusedText())
+}
+
+// excusedText counts what has not passed and does not fail the storm, or returns "".
+func (s *Summary) excusedText() string {
+	var parts []string
+	if n := s.runs(reports.Inconclusive); n > 0 {
+		parts = append(parts, fmt.Sprint(n, " ended early"))
+	}
+	if n := s.count(KnownFault); n > 0 {
+		parts = append(parts, text.Plural(n, "known bug"))
+	}
+	if n := s.count(Dismissed); n > 0 {
+		parts = append(parts, text.Plural(n, "failure")+" dismissed after a retry")
+	}
+	return strings.Join(parts, ", ")
 }
 
 func histories(n int) string {

@@ -68,7 +68,10 @@ func (s *Summary) WriteText(w io.Writer, dir string) {
 		}
 	}
 	for _, event := range slices.Sorted(maps.Keys(s.LeftOut)) {
-		fmt.Fprintf(w, "left out %s: %s\n", event, s.LeftOut[event])
+		fmt.Fprintf(w, "left out %s: %s\n", event, text.OneLine(s.LeftOut[event], longestReason))
+	}
+	for _, probe := range slices.Sorted(maps.Keys(s.FailedProbes)) {
+		fmt.Fprintf(w, "\nthe probe of %s failed: %s\n", probe, text.OneLine(s.FailedProbes[probe], longestReason))
 	}
 	for _, verdict := range []reports.Verdict{reports.HarnessError, reports.Unsupported} {
 		if i := slices.IndexFunc(s.Runs, func(r *Run) bool { return r.Verdict == verdict }); i >= 0 {

@@ -17,6 +17,7 @@ import (
 
 // Failure is a check that did not hold.
 type Failure struct {
+	Detail
 	Node string   // "" if it is about several nodes
 	Want []string // each of these would have been accepted
 	Got  string
@@ -38,11 +39,13 @@ type Failure struct {
 const MaxGotBytes = 256 << 10
 
 // ShownGot returns Got, or its beginning and its size if it is too long.
-func (f *Failure) ShownGot() string {
-	if len(f.Got) <= MaxGotBytes {
-		return f.Got
+func (f *Failure) ShownGot() string { return shorten(f.Got) }
+
+func shorten(got string) string {
+	if len(got) <= MaxGotBytes {
+		return got
 	}
-	return fmt.Sprintf("%s… (%d bytes in all)", strings.ToValidUTF8(f.Got[:MaxGotBytes], ""), len(f.Got))
+	return fmt.Sprintf("%s… (%d bytes in all)", strings.ToValidUTF8(got[:MaxGotBytes], ""), len(got))
 }
 
 func (f *Failure) Error() string {
@@ -86,6 +89,9 @@ type StartError struct{ Err error }
 func (e *StartError) Error() string { return "starting nodes: " + e.Err.Error() }
 func (e *StartError) Unwrap() error { return e.Err }
 
+// ErrNotFormed is in the error of a cluster whose nodes did not come to agree, or did not answer.
+var ErrNotFormed = errors.New("the cluster did not form")
+
 // FormError says that nodes started but did not form a cluster.
 type FormError struct {
 	Err       error
@@ -95,6 +101,23 @@ type FormError struct {
 
 func (e *FormError) Error() string { return e.Err.Error() + e.Logs }
 func (e *FormError) Unwrap() error { return e.Err }
+
+// BrokenNodes adds the crashes and hangs of its nodes to the error of a cluster that no scenario could use.
+type BrokenNodes struct {
+	Err        error
+	Breakdowns []error
+}
+
+func (e *BrokenNodes) Error() string { return e.Err.Error() }
+func (e *BrokenNodes) Unwrap() error { return e.Err }
+
+// BreakdownsIn returns the crashes and hangs that an error carries.
+func BreakdownsIn(err error) []error {
+	if broken, is := errors.AsType[*BrokenNodes](err); is {
+		return broken.Breakdowns
+	}
+	return nil
+}
 
 // Of returns the verdict for the error that ended a scenario.
 func Of(err error) reports.Verdict {
@@ -132,9 +155,12 @@ func InvalidStep(format string, args ...any) error {
 
 // Violation is a broken invariant.
 type Violation struct {
+	Detail
 	Node string // "" if it is about several nodes
 	Text string
 	Rule string // that it breaks
+	// Crash names the node that has crashed and the cause, with the stack on further lines.
+	Crash string
 }
 
 func (v *Violation) Error() string { return "invariant: " + v.Text }

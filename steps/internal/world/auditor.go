@@ -16,13 +16,19 @@ type Auditor interface {
 	BeforeFailover(replica string, forced bool)
 	// BeforeMigrate says that a node is asked to send keys to another.
 	BeforeMigrate(from, to string, keys []string)
+	// Review returns a failure for wrong data, as far as that can be told in a scenario that ends before its audit.
+	Review() error
 	// End stops its clients, and returns what it has observed.
 	End() []record.Observation
 }
 
-// announceFailover tells the Auditor of a request that is CLUSTER FAILOVER.
+// announceFailover notes a request that is CLUSTER FAILOVER, and tells the Auditor.
 func (w *World) announceFailover(m *cluster.Member, args []string) {
-	if w.Auditor != nil && len(args) > 1 && strings.EqualFold(args[0]+" "+args[1], "CLUSTER FAILOVER") {
+	if len(args) < 2 || !strings.EqualFold(args[0], "CLUSTER") || !strings.EqualFold(args[1], "FAILOVER") {
+		return
+	}
+	w.promoted = append(w.promoted, m)
+	if w.Auditor != nil {
 		w.Auditor.BeforeFailover(m.Name, len(args) > 2)
 	}
 }

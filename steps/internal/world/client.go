@@ -64,6 +64,7 @@ func (c *Client) Do(m *cluster.Member, args ...string) (wire.Value, error) {
 		return wire.Value{}, c.w.NoAnswer(m, err)
 	}
 	c.w.Last = Reply{m, args, value}
+	c.w.written.note(c.w.Last)
 	c.w.expiries.note(args, value, sent)
 	if c.w.Cluster != nil && c.w.Cluster.Shape.Nodes() == 1 && len(args) > 1 {
 		m.KeyRequests = append(m.KeyRequests, args)
@@ -87,6 +88,7 @@ func (c *Client) Pipeline(m *cluster.Member, commands ...[]string) ([]wire.Value
 	began := time.Now()
 	values, err := conn.Pipeline(ctx, sent...)
 	for i, value := range values {
+		c.w.written.note(Reply{m, commands[i], value})
 		c.w.expiries.note(commands[i], value, began)
 	}
 	if err != nil {
@@ -127,6 +129,7 @@ func (w *World) CheckReply(m *cluster.Member, value wire.Value, text string) err
 	}
 	err = w.Check(m.Name, want.Matches(value), value.String(), want.Text)
 	if err != nil {
+		err = w.classifyReply(m, value, want.Matches, err)
 		err = cmp.Or(w.expiries.excuse(w.Last.Request, value, want.Text, time.Now()), err)
 	}
 	// a request with a wrong number of arguments does not show that the command is missing

@@ -7,6 +7,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // PendingReply is a connection whose reply is read by a later step.
@@ -114,4 +115,9 @@ func (w *World) AddBlockedClient(m *cluster.Member, name string, args []string) 
 		}
 	}
 	return w.Check(m.Name, false, x.Describe(), "client "+name+" waits")
+}
+
+// NoReply returns the failure for a reply that has not arrived.
+func (w *World) NoReply(x *PendingReply, got, want string) error {
+	return verdict.With(verdict.Unanswered(x.Err), w.Check(x.On.Name, false, got, want))
 }

@@ -30,6 +30,7 @@ func (w *World) TakeCluster(s catalogue.Shape) (err error) {
 	}
 	w.Cluster, err = w.Pool.Take(w.Ctx, s)
 	if err == nil {
+		w.allowShutdown()
 		w.Ctx = secure.With(w.Ctx, w.Cluster.Kit)
 		err = w.requireAtomicOnAllNodes()
 	}

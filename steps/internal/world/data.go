@@ -109,7 +109,7 @@ func (w *World) ClientFailure(err error) error {
 	if w.Ctx.Err() != nil {
 		return verdict.ErrInterrupted
 	}
-	return w.Check("", false, err.Error(), "an answer")
+	return verdict.With(verdict.Unanswered(err), w.Check("", false, err.Error(), "an answer"))
 }
 
 // KeysHeld returns the keys that each node holds, sorted.
@@ -140,8 +140,9 @@ func (w *World) CheckKeys(m *cluster.Member, got, want []string) error {
 			return w.Check(m.Name, false, fmt.Sprintf("the key %q, among %d keys", got[i], len(got)),
 				fmt.Sprintf("no key %q, and %d other keys", got[i], len(want)))
 		case i >= len(got) || got[i] > want[i]:
-			return w.Check(m.Name, false, fmt.Sprintf("no key %q, and %d other keys", want[i], len(got)),
+			err := w.Check(m.Name, false, fmt.Sprintf("no key %q, and %d other keys", want[i], len(got)),
 				fmt.Sprintf("the key %q, among %d keys", want[i], len(want)))
+			return w.WrongDataOn(m.Name, verdict.Found(len(got), err))
 		}
 	}
 	return w.Check(m.Name, true, "", "")
@@ -167,7 +168,11 @@ func (w *World) CheckKeyCount(subject string, count int) error {
 		if err != nil {
 			return err
 		}
-		return w.CheckEqual(m.Name, fmt.Sprintf("%d keys", n), fmt.Sprintf("%d keys", count))
+		err = w.CheckEqual(m.Name, fmt.Sprintf("%d keys", n), fmt.Sprintf("%d keys", count))
+		if n < count {
+			err = w.WrongDataOn(m.Name, err)
+		}
+		return verdict.Found(n, err)
 	})
 }
 
@@ -186,7 +191,10 @@ func (w *World) ReadBack() error {
 	for i, v := range values {
 		if err := w.CheckEqual("", v.String()+" from "+keys[i],
 			fmt.Sprintf("bulk %q from %s", w.Data.Values[keys[i]], keys[i])); err != nil {
-			return err
+			if !v.IsError() {
+				err = w.WrongData(err)
+			}
+			return verdict.Found(v, err)
 		}
 	}
 	return w.Check("", len(keys) > 0, "no keys", "keys")
@@ -224,7 +232,10 @@ func (w *World) CheckContents(m string, got, want map[string]sample.Content, sla
 			found, wanted = fmt.Sprintf("key %q: %s", key, found), fmt.Sprintf("key %q: %s", key, wanted)
 		}
 		if err := w.Check(m, same, found, wanted); err != nil {
-			return err
+			if g.HasValueOf(x) { // a time to live is counted from when its command arrives
+				return err
+			}
+			return w.WrongDataOn(m, err)
 		}
 	}
 	return nil

@@ -124,7 +124,8 @@ func (w *World) NoAnswer(m *cluster.Member, err error) error {
 		return &verdict.Failure{Node: m.Name, Want: []string{"an answer"}, Got: lacking.Reply, Asked: lacking.Command,
 			Absent: lacking.Command}
 	}
-	return &verdict.Failure{Node: m.Name, Want: []string{"an answer"}, Got: err.Error()}
+	return &verdict.Failure{Node: m.Name, Want: []string{"an answer"}, Got: err.Error(),
+		Detail: verdict.Unanswered(err)}
 }
 
 // Primaries returns the nodes that had slots when the cluster was formed.

@@ -17,7 +17,7 @@ func (w *World) Within(timeouts int, holds func() error) error {
 	allowed := time.Duration(timeouts) * w.NodeTimeout
 	for {
 		w.Checks = checks
-		err := w.whileWaiting(holds)
+		err := w.whileAwaiting(holds)
 		used := time.Since(began)
 		if err == nil || used >= allowed || !canChange(err) {
 			w.recordWait(used, allowed)
@@ -64,7 +64,7 @@ func (w *World) Throughout(timeouts int, holds func() error) error {
 func (w *World) PollQuickly(limit time.Duration, holds func() error) error {
 	began := time.Now()
 	for pause := 100 * time.Microsecond; ; pause = min(2*pause, cluster.PollInterval) {
-		err := w.whileWaiting(holds)
+		err := w.whileAwaiting(holds)
 		if err == nil || time.Since(began) >= limit || !canChange(err) {
 			return w.tolerateWording(err)
 		}
@@ -86,6 +86,13 @@ func (w *World) Eventually(holds func() error) error {
 		case <-time.After(cluster.NextPoll(time.Since(began))):
 		}
 	}
+}
+
+// whileAwaiting makes one attempt of a step that waits for a change.
+func (w *World) whileAwaiting(holds func() error) error {
+	w.awaiting++
+	defer func() { w.awaiting-- }()
+	return verdict.With(verdict.Detail{Class: reports.ClassTiming}, w.whileWaiting(holds))
 }
 
 // canChange reports whether waiting may help, which is only true for a failed check.

@@ -50,7 +50,9 @@ type World struct {
 	NamedClients []*NamedClient
 	Last         Reply
 	expiries     expiries
-	sentBGSAVE   bool // a client has sent BGSAVE
+	written      written
+	promoted     []*cluster.Member // that have got CLUSTER FAILOVER
+	sentBGSAVE   bool              // a client has sent BGSAVE
 	Data         Dataset
 	Writer       *workload.ClusterClient // the last cluster client that wrote
 	Traffic      *workload.Traffic       // background clients
@@ -70,6 +72,7 @@ type World struct {
 	WordingStep   int              // the index of its step
 	steps         int              // that have begun
 	waiting       int              // steps that poll
+	awaiting      int              // those of them that wait for a change
 	Waits         []reports.Wait
 	Writes        *reports.Writes
 	Policies      []reports.Policy     // of the Library
@@ -91,7 +94,7 @@ type Reply struct {
 // New returns the World of a scenario. It has no cluster until a step takes one.
 func New(ctx context.Context, o Options) *World {
 	w := &World{Options: o, Ctx: ctx, NodeTimeout: o.Pool.NodeTimeout, clients: map[string]*Client{},
-		Reusable: true, expiries: expiries{}}
+		Reusable: true, expiries: expiries{}, written: written{}}
 	if o.Pool.Records {
 		w.recorder = &cluster.Recorder{}
 	}
@@ -100,6 +103,11 @@ func New(ctx context.Context, o Options) *World {
 
 // BeginStep notes the step that runs next, for the report.
 func (w *World) BeginStep(text string) { w.step, w.StepBegan, w.steps = text, time.Now(), w.steps+1 }
+
+// RemainingSteps returns the current step of the scenario and all after it.
+func (w *World) RemainingSteps() []string {
+	return w.Scenario.Steps[min(max(0, w.steps-1), len(w.Scenario.Steps)):]
+}
 
 // EndSteps stops the background clients, and records the state that the last step has left.
 func (w *World) EndSteps() {

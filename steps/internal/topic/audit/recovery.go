@@ -127,25 +127,36 @@ func (t *topic) knowsAll(v, _ *cluster.View) error {
 
 func (t *topic) followsAPrimary(v, _ *cluster.View) error {
 	primary := t.Cluster.NameOf(v.Own().PrimaryID)
-	return t.Check(v.Of.Name, primary == "" || v.Role(primary) == "primary",
-		fmt.Sprintf("a replica of %s, which is a %s", primary, v.Role(primary)), "no replica of a replica")
+	return verdict.With(verdict.Detail{RuleID: "follows-a-primary", Value: v.Role(primary)},
+		t.Check(v.Of.Name, primary == "" || v.Role(primary) == "primary",
+			fmt.Sprintf("a replica of %s, which is a %s", primary, v.Role(primary)), "no replica of a replica"))
 }
 
 func (t *topic) agrees(v, first *cluster.View) error {
 	if open := v.OpenSlots(); len(open) > 0 {
-		return t.Check(v.Of.Name, false, "slot "+strings.Join(open, ", "), "no open slot")
+		return verdict.With(verdict.Detail{RuleID: "no-open-slot", Value: v.Role(v.Of.Name) + ": " + open[0]},
+			t.Check(v.Of.Name, false, "slot "+strings.Join(open, ", "), "no open slot"))
 	}
 	for _, m := range t.Cluster.Members {
 		describe := func(v *cluster.View) string {
 			return fmt.Sprintf("%s with slots %q", v.Role(m.Name), v.SlotsOf(m.Name))
 		}
 		if own, other := describe(v), describe(first); own != other {
-			return t.Check(v.Of.Name, false,
+			return verdict.With(disagreement(v, first, m.Name), t.Check(v.Of.Name, false,
 				fmt.Sprintf("%s as a %s, and on node %s as a %s", m.Name, own, first.Of.Name, other),
-				"the same roles and slots on every node")
+				"the same roles and slots on every node"))
 		}
 	}
 	return nil
+}
+
+// disagreement describes how two views differ about a node. For slots, the value is the two owners of the first one.
+func disagreement(v, other *cluster.View, node string) verdict.Detail {
+	if v.Role(node) != other.Role(node) {
+		return verdict.Detail{RuleID: "same-roles", Value: v.Role(node)}
+	}
+	slot, _ := v.Owners().FirstWhere(other.Owners(), func(a, b string) bool { return a != b })
+	return verdict.Detail{RuleID: "same-slots", Value: v.Owner(slot) + " " + other.Owner(slot)}
 }
 
 func (t *topic) serves(v, _ *cluster.View) error {

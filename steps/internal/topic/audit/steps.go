@@ -19,11 +19,13 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
 )
 
+const auditSentence = `an audit finds every write, except those that the protocol allows to be lost`
+
 func (t *topic) auditActions() []step.Sentence {
 	return []step.Sentence{
 		step.Define(`audited clients write to (\d+) keys? in each of the slots (\d+(?:, \d+)*)`+
 			`(?: with `+loadList+`)?`, t.start),
-		step.Define(`an audit finds every write, except those that the protocol allows to be lost`, t.auditKeys),
+		step.Define(auditSentence, t.auditKeys),
 	}
 }
 
@@ -77,7 +79,7 @@ func (t *topic) start(keys int, slotList, with string) error {
 			a.clients = append(a.clients, newClient(a, slot, database, keys, t.Random().Uint64()))
 		}
 	}
-	t.audit, t.Auditor, t.Writes, t.Reusable = a, a, &reports.Writes{}, false
+	t.audit, t.Auditor, t.Writes, t.Reusable = a, auditor{a, t}, &reports.Writes{}, false
 	t.Writes.Keys = len(a.clients[0].keys) * len(a.clients)
 	if err := t.lookAtAll(); err != nil {
 		return err
@@ -197,7 +199,7 @@ func (t *topic) endRound() error {
 	var contents map[*key][]content
 	err := t.Within(t.patience(), func() (err error) {
 		if err = t.isStored(); err == nil {
-			contents, err = t.readKeys()
+			contents, err = t.readKeys(t.audit.clients)
 		}
 		return err
 	})
@@ -232,6 +234,7 @@ func (t *topic) awaitReceivers() error {
 			if first == nil {
 				first = t.Check("", false, fmt.Sprintf("one that waits for %s at node %s, while node %s is written to",
 					name, r.place(), last[r].node), rule)
+				first = verdict.With(verdict.Detail{RuleID: "receiver-served", Value: name}, first)
 			}
 		}
 		for _, c := range t.audit.clients {
@@ -248,8 +251,8 @@ func (t *topic) awaitReceivers() error {
 	})
 }
 
-// readKeys reads every key as a cluster client does.
-func (t *topic) readKeys() (map[*key][]content, error) {
+// readKeys reads the keys of some clients as a cluster client does.
+func (t *topic) readKeys(clients []*client) (map[*key][]content, error) {
 	readers := make([]*workload.ClusterClient, t.Cluster.Shape.Databases())
 	for database := range readers {
 		reader, err := t.ClusterClient()
@@ -260,7 +263,7 @@ func (t *topic) readKeys() (map[*key][]content, error) {
 		reader.Database, readers[database] = database, reader
 	}
 	contents := map[*key][]content{}
-	for _, c := range t.audit.clients {
+	for _, c := range clients {
 		reader := readers[c.database]
 		for _, k := range c.keys {
 			got, err := k.read(func(command []string) (wire.Value, error) { return t.read(reader, command) })
@@ -315,7 +318,7 @@ func (t *topic) judge(contents map[*key][]content) error {
 	}
 	t.Writes.Lost = min(t.Writes.Lost, t.Writes.Keys)
 	if b := cmp.Or(broken, a.breach, surprise); b != nil {
-		return t.Check("", false, b.text, b.rule)
+		return t.failure(b)
 	}
 	if lost > 0 {
 		a.observe(record.Observation{State: record.AllowedLoss, Writes: lost, Text: fmt.Sprint(lost, " writes")})

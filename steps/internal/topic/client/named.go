@@ -108,7 +108,7 @@ func (t *topic) namedClientGets(x *world.NamedClient, want string) error {
 	}
 	x.Receive(t.Ctx, namedLimit)
 	if x.Got == nil {
-		return t.Check(x.On.Name, false, who+x.Describe(), who+want)
+		return t.NoReply(&x.PendingReply, who+x.Describe(), who+want)
 	}
 	return t.CheckReply(x.On, *x.Got, want)
 }

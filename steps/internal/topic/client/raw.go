@@ -139,7 +139,7 @@ func (t *topic) answerIs(want string) error {
 	}
 	x.Receive(t.Ctx, cluster.AskLimit)
 	if x.Got == nil {
-		return t.Check(x.On.Name, false, x.WhyNoReply(), want)
+		return t.NoReply(x, x.WhyNoReply(), want)
 	}
 	return t.CheckReply(x.On, *x.Got, want)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // keyState holds the replies of the read commands for one key.
@@ -226,12 +227,12 @@ func (t *topic) checkKeyStates(name string, got, want map[string]keyState, slack
 		found, wanted := show.FromDifference(g.text, x.text), show.FromDifference(x.text, g.text)
 		if err := t.Check(name, g.text == x.text, show.Text(fmt.Sprintf("key %q: %s", key, found)),
 			show.Text(fmt.Sprintf("key %q: %s", key, wanted))); err != nil {
-			return err
+			return t.WrongDataOn(name, err)
 		}
 		same := slices.EqualFunc(g.times, x.times, func(a, b int64) bool { return max(a-b, b-a) <= slack })
 		if err := t.Check(name, same, fmt.Sprintf("key %q expires at %d", key, g.times),
 			fmt.Sprintf("key %q expires at %d", key, x.times)); err != nil {
-			return err
+			return t.WrongDataOn(name, verdict.Found(key, err))
 		}
 	}
 	return t.CheckEqual(name, fmt.Sprintf("%d keys", len(got)), fmt.Sprintf("%d keys", len(want)))

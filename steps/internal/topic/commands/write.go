@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 func (t *topic) everyWriteActions() []step.Sentence {
@@ -93,7 +94,7 @@ func (t *topic) fieldExpiriesMatch(first, second string) error {
 		}
 		found := fmt.Sprintf("key %q: %s", key, times[1])
 		if err := t.Check(second, times[0] == times[1], found, times[0]); err != nil {
-			return err
+			return t.WrongDataOn(second, verdict.Found(key, err))
 		}
 	}
 	return nil

@@ -199,7 +199,7 @@ func (t *topic) operationIs(state, text string) error {
 		want += fmt.Sprintf(" and says %q", text)
 	}
 	said := p.LastError + p.Advice + strings.Join(p.Warnings, "\n")
-	return t.Check("", p.State == state && strings.Contains(said, text), answer, want)
+	return verdict.Found(said, t.Check("", p.State == state && strings.Contains(said, text), answer, want))
 }
 
 func (t *topic) countsKeys(keys int) error {

@@ -252,9 +252,9 @@ func (t *topic) callSucceeds() error {
 	case t.outcome == t.never():
 		return t.demand(false, got+" after "+seconds(t.Patience), "a client that recovers")
 	case !t.last.isAnswered():
-		return t.demand(false, got+" in "+seconds(time.Since(t.last.sent)), wantSuccess)
+		return t.demandInTime(false, got+" in "+seconds(time.Since(t.last.sent)), "a call that succeeds")
 	default:
-		return t.demand(got == "", got, wantSuccess)
+		return t.demandInTime(got == "", got, "a call that succeeds")
 	}
 }
 
@@ -293,7 +293,7 @@ func (t *topic) callEnds() error {
 	if t.last == nil {
 		return errNoClient
 	}
-	return t.demand(t.last.isAnswered(), "no answer in "+seconds(time.Since(t.last.sent)), wantEnd)
+	return t.demandInTime(t.last.isAnswered(), "no answer in "+seconds(time.Since(t.last.sent)), "a result or an error")
 }
 
 // note reports a policy. It is a check too: the step before it has found none of the rules broken that always hold.

@@ -63,7 +63,8 @@ func (t *topic) subscribe(names string) error {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.channels)) {
-		if err := t.demand(t.channels[name].received > 0, fmt.Sprintf("none on %q", name), wantMessage); err != nil {
+		if err := t.demandInTime(t.channels[name].received > 0, fmt.Sprintf("none on %q", name),
+			"a message on each channel"); err != nil {
 			return err
 		}
 	}
@@ -180,5 +181,5 @@ func (t *topic) hasNoConnection() error {
 	if err := t.await(min(callLimit, t.Patience), func() bool { return t.gates.Connections() == 0 }); err != nil {
 		return err
 	}
-	return t.demand(t.gates.Connections() == 0, fmt.Sprint(t.gates.Connections()), wantClosed)
+	return t.demandInTime(t.gates.Connections() == 0, fmt.Sprint(t.gates.Connections()), "no open connection")
 }

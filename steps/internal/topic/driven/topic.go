@@ -54,24 +54,14 @@ func Steps(w *world.World) step.Topic {
 	}
 }
 
-// What a library may miss because this machine has stalled, or its nodes have failed over for that reason.
-const (
-	wantSuccess = "a call that succeeds"
-	wantEnd     = "a result or an error"
-	wantMessage = "a message on each channel"
-	wantRead    = "a read that this node answers"
-	wantClosed  = "no open connection"
-	wantRouting = "requests that go to the right node"
-)
-
-// DependsOnTime reports whether a stall may explain that a library has not done what a failure expected.
-func DependsOnTime(expected []string) bool {
-	return len(expected) == 0 ||
-		slices.Contains([]string{wantSuccess, wantEnd, wantMessage, wantRead, wantClosed, wantRouting}, expected[0])
-}
-
 // demand is a check of the client. Any other check that fails is one of the cluster, and leaves the client unjudged.
 func (t *topic) demand(holds bool, got, want string) error {
+	return verdict.With(verdict.Detail{Certain: true}, t.demandInTime(holds, got, want))
+}
+
+// demandInTime is demand for what a library may miss because this machine has stalled, or its nodes have failed over
+// for that reason.
+func (t *topic) demandInTime(holds bool, got, want string) error {
 	err := t.Check("", holds, got, want)
 	if failure, failed := err.(*verdict.Failure); failed {
 		failure.OfClient = true

@@ -56,7 +56,11 @@ func isMoved(e *gate.Exchange) bool { return e.Reply.ErrorCode() == "MOVED" }
 func (t *topic) redirection() string { return t.first(isMoved) }
 
 func (t *topic) noneRedirected() error {
-	return t.forbid(wantRouting, isMoved)
+	if t.process == nil {
+		return errNoClient
+	}
+	found := t.redirection()
+	return t.demandInTime(found == "", found, "requests that go to the right node")
 }
 
 func (t *topic) hasSentAsking() error {
@@ -100,7 +104,7 @@ func (t *topic) readAt(name string) string {
 }
 
 func (t *topic) hasAnswered(name string) error {
-	return t.demand(t.readAt(name) != "", "none at node "+name, wantRead)
+	return t.demandInTime(t.readAt(name) != "", "none at node "+name, "a read that this node answers")
 }
 
 func (t *topic) hasLoggedIn() error {

@@ -27,7 +27,7 @@ func (t *topic) wipe(name string) error {
 	if !ok {
 		return &verdict.Unsupported{Reason: "the target cannot delete a node's files"}
 	}
-	m.WasDown, m.Unwritable = true, true
+	m.WasDown, m.Unwritable, m.Allowed.Abort = true, true, m.Allowed.Abort || !m.Down
 	t.Reusable = false // it may keep running but cannot save nodes.conf, so the cluster is not reused
 	t.RecordFault("wipe", name)
 	return wiper.Wipe(t.Ctx)
@@ -35,7 +35,7 @@ func (t *topic) wipe(name string) error {
 
 func (t *topic) fillDisk(name string) error {
 	return t.onDisk("fill disk", name, func(m *cluster.Member, f target.DiskFiller) error {
-		m.WasDown, m.Unwritable = true, true
+		m.WasDown, m.Unwritable, m.Allowed.Abort = true, true, true
 		return f.FillDisk(t.Ctx)
 	})
 }

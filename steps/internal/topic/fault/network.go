@@ -237,8 +237,8 @@ func (t *topic) hasSentNode(subject, to, article, kind, about string) error {
 		if article == "no" {
 			want = "none"
 		}
-		return t.Check(m.Name, (n > 0) == (article != "no"), fmt.Sprintf("%s to node %s: %d", what, to, n),
-			fmt.Sprintf("%s to node %s: %s", what, to, want))
+		return verdict.Found(n, t.Check(m.Name, (n > 0) == (article != "no"),
+			fmt.Sprintf("%s to node %s: %d", what, to, n), fmt.Sprintf("%s to node %s: %s", what, to, want)))
 	})
 }
 

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/target"
+	"github.com/clusterspec/clusterspec/reports"
+	"github.com/clusterspec/clusterspec/reports/text"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
@@ -67,12 +69,8 @@ func (t *topic) stop(name string) error {
 	if err != nil {
 		return err
 	}
-	stopper, ok := m.Node.(target.Stopper)
-	if !ok {
-		return &verdict.Unsupported{Reason: "the target cannot stop a node"}
-	}
 	t.RecordFault("stop", name)
-	err = stopper.Stop(t.Ctx)
+	err = m.Stop(t.Ctx)
 	t.markDown([]*cluster.Member{m})
 	return err
 }
@@ -119,16 +117,8 @@ func (t *topic) upgrade(name, other string) error {
 	return t.restart(name)
 }
 
-// lastLogLine returns the last line of a node's log, after a colon, or "".
-func (t *topic) lastLogLine(m *cluster.Member) string {
-	if reader, ok := m.Node.(target.LogReader); ok {
-		if log, err := reader.Log(); err == nil && strings.TrimSpace(log) != "" {
-			lines := strings.Split(strings.TrimSpace(log), "\n")
-			return ": " + lines[len(lines)-1]
-		}
-	}
-	return ""
-}
+// refusalLines is how many lines at the end of its log may say why a node does not start.
+const refusalLines = 3
 
 func (t *topic) restartMember(m *cluster.Member) error {
 	restarter, ok := m.Node.(target.Restarter)
@@ -136,15 +126,20 @@ func (t *topic) restartMember(m *cluster.Member) error {
 		return &verdict.Unsupported{Reason: "the target cannot restart a node"}
 	}
 	t.Disconnect(m)
+	if err := m.Stop(t.Ctx); verdict.Of(err) == reports.Fail { // Restart would wait without a limit
+		return err
+	}
 	err := restarter.Restart(t.Ctx)
 	if ended := (*target.EndedError)(nil); errors.As(err, &ended) {
-		return t.Check(m.Name, false, "it does not start: "+ended.Error()+t.lastLogLine(m),
-			"a node that starts with its files")
+		m.Down = true
+		return verdict.Found(m.LogEnd(refusalLines), t.Check(m.Name, false,
+			"it does not start: "+ended.Error()+text.After(": ", m.LogEnd(1)),
+			"a node that starts with its files"))
 	}
 	if err != nil {
 		return err
 	}
-	m.Down, m.WasDown, m.Unwritable = false, true, false
+	m.Down, m.WasDown, m.Unwritable, m.Allowed.Silence = false, true, false, false
 	m.Epochs.Restarted()
 	return nil
 }
@@ -183,6 +178,9 @@ func (t *topic) doesNotAnswer(name string) error {
 		return err
 	}
 	reply, err := m.Ask(t.Ctx, "PING")
+	if err != nil && !m.Down { // the scenario has made it end or block
+		m.Allowed.Abort, m.Allowed.Silence = true, true
+	}
 	return t.Check(name, err != nil, "PING was answered by "+reply.String(), "no answer")
 }
 
@@ -197,7 +195,7 @@ func (t *topic) refusesToStart(name string) error {
 		m.Down = true
 		return t.Check(name, true, "", "")
 	}
-	return errors.Join(t.kill(name), t.Check(name, false, "it started", "a refusal"))
+	return errors.Join(t.kill(name), verdict.Found("started", t.Check(name, false, "it started", "a refusal")))
 }
 
 // pauseBriefly pauses a node for half a node timeout, too short for its peers to suspect it.
@@ -267,7 +265,8 @@ func (t *topic) refusesByAssertion(name string) error {
 		return fmt.Errorf("reading the log of node %s: %w", name, err)
 	}
 	if strings.Contains(log, "ASSERTION FAILED") || strings.Contains(log, "Guru Meditation") {
-		m.ExcusedLog, t.Reusable = log, false
+		m.ExcuseCrash()
+		t.Reusable = false
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/expect"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 func (t *topic) infoStatements() []step.Sentence {
@@ -38,7 +39,7 @@ func (t *topic) infoSays(command, subject string, table *godog.Table) error {
 			value, is := info[field]
 			if err := t.Check(m.Name, is && expect.MatchesPattern(want, value), field+" "+value,
 				field+" "+want); err != nil {
-				return err
+				return verdict.Found(field+":"+value, err)
 			}
 		}
 		return nil

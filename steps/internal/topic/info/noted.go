@@ -94,7 +94,7 @@ func (t *topic) infoHasRisen(command, subject string, table *godog.Table) error 
 			field, by := row.Cells[0].Value, row.Cells[1].Value
 			risen := strconv.Itoa(parse.Number(info[field]) - parse.Number(before[field]))
 			if err := t.CheckEqual(m.Name, field+" has risen by "+risen, field+" has risen by "+by); err != nil {
-				return err
+				return verdict.Found(field+":"+risen, err)
 			}
 		}
 		return nil

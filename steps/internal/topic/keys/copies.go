@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/clusterspec/clusterspec/compose/wire"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
@@ -103,8 +104,9 @@ func (t *topic) copiesRemain() error {
 			return t.Check("", true, "", "")
 		}
 	}
-	return t.Check("", false, fmt.Sprintf("none of %d of the %d keys, such as %q", len(missing), len(t.noted.keys),
-		show.Text(slices.Min(slices.Collect(maps.Keys(missing))))), "a copy of every noted key")
+	return verdict.With(verdict.Detail{Class: reports.ClassWrongData},
+		t.Check("", false, fmt.Sprintf("none of %d of the %d keys, such as %q", len(missing), len(t.noted.keys),
+			show.Text(slices.Min(slices.Collect(maps.Keys(missing))))), "a copy of every noted key"))
 }
 
 // hiddenAmong returns the keys that a node has kept but does not list. Since Redis 8.4, KEYS leaves out the slots that

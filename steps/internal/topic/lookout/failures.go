@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
@@ -32,7 +33,8 @@ func (l *lookout) keepsFailures(v *cluster.View, asked time.Time) error {
 			}
 		case before != nil && before.marked && before.epoch == line.ConfigEpoch &&
 			time.Since(before.well) < 2*l.NodeTimeout:
-			return &verdict.Violation{Node: v.Of.Name, Rule: ruleUndo, Text: fmt.Sprintf(
+			detail := verdict.Detail{Class: reports.ClassTiming, RuleID: "fail-lasts"}
+			return &verdict.Violation{Node: v.Of.Name, Rule: ruleUndo, Detail: detail, Text: fmt.Sprintf(
 				"node %s has marked %s as failed and taken that back, both within %s", v.Of.Name, name,
 				time.Since(before.well).Round(time.Millisecond))}
 		default:

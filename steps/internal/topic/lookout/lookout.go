@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
+	"github.com/clusterspec/clusterspec/reports"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/invariant"
 	"github.com/clusterspec/clusterspec/steps/internal/monitor"
@@ -61,6 +62,9 @@ func (t *topic) start() error {
 			names[m.ID] = m.Name
 		}
 		l.history = monitor.New(names, c.Shape.Primaries, t.NodeTimeout)
+		for _, m := range t.Primaries() {
+			l.history.HasSlots(m.Name, time.Now())
+		}
 		t.OnClose(c.Faults.Watch(func(s bus.Seen) { l.withHistory(func(h *monitor.History) { h.Add(s) }) }))
 	}
 	t.lookout, t.Lookout = l, l
@@ -79,7 +83,11 @@ func (l *lookout) withHistory(do func(*monitor.History)) {
 func (l *lookout) judgeFrames(judge func(*monitor.History) *monitor.Breach) (err error) {
 	l.withHistory(func(h *monitor.History) {
 		if b := judge(h); b != nil {
-			err = &verdict.Violation{Node: b.Node, Text: b.Text, Rule: b.Rule}
+			detail := verdict.Detail{Class: reports.ClassWrongReply, RuleID: b.Rule.ID, Facts: b.Facts, Certain: true}
+			if b.IsTimed {
+				detail.Class, detail.Certain = reports.ClassTiming, false
+			}
+			err = &verdict.Violation{Node: b.Node, Text: b.Text, Rule: b.Rule.Text, Detail: detail}
 		}
 	})
 	return err
@@ -91,6 +99,9 @@ func (l *lookout) BeforeFault(kind string, nodes []string) {
 		if kind == "restart" {
 			l.withHistory(func(h *monitor.History) { h.Restarted(name, time.Now()) })
 			clear(l.failures)
+		}
+		if kind == "resume" {
+			l.withHistory(func(h *monitor.History) { h.Resumed(name, time.Now()) })
 		}
 		if kind == "kill" || kind == "stop" || kind == "pause" {
 			l.ended[name] = time.Now()

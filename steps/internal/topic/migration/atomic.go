@@ -178,7 +178,8 @@ func (t *topic) atomicMoveIs(name, want string) error {
 		if !over {
 			got = "is under way"
 		}
-		return t.Check(name, got == want, fmt.Sprintf("a migration that %s: %s", got, entry), "one that "+want)
+		return verdict.Found(entry,
+			t.Check(name, got == want, fmt.Sprintf("a migration that %s: %s", got, entry), "one that "+want))
 	}
 	return t.Check(name, false, "no migration of slots "+t.atomic.slots+" in "+reply.String(), "one that "+want)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 func (t *topic) migrationActions() []step.Sentence {
@@ -305,7 +306,10 @@ func (t *topic) keysAreOn(name string) error {
 		want := wire.Value{Kind: wire.Bulk, Text: t.Data.Values[key]}
 		if err := t.Check(name, values[1].Equal(want), show.Reply(values[1])+" from "+key,
 			show.Reply(want)); err != nil {
-			return err
+			if !values[1].IsError() {
+				err = t.WrongDataOn(name, err)
+			}
+			return verdict.Found(values[1], err)
 		}
 	}
 	return t.Check(name, len(t.Data.Values) > 0, "no keys", "keys")

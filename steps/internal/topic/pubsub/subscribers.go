@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/show"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 func (t *topic) pubsubActions() []step.Sentence {
@@ -146,7 +147,7 @@ func (t *topic) noneReceive() error {
 			got = s.got[len(s.got)-1].String()
 		}
 		if err := t.Check(s.on.Name, len(s.got) == s.seen, got, "nothing"); err != nil {
-			return err
+			return verdict.Found(got, err)
 		}
 	}
 	return t.Check("", len(t.subscribers) > 0, "no subscriber", "subscribers")
@@ -165,7 +166,7 @@ func (t *topic) eachSubscriberGets(want func(*subscriber) wire.Value) error {
 	for _, s := range t.subscribers {
 		if len(s.got) == s.seen {
 			if err := s.receive(t.Ctx); err != nil {
-				return t.Check(s.on.Name, false, "nothing", want(s).String())
+				return verdict.Found(verdict.None, t.Check(s.on.Name, false, "nothing", want(s).String()))
 			}
 		}
 		if err := t.Check(s.on.Name, s.got[s.seen].Equal(want(s)), show.Text(s.got[s.seen].String()),

@@ -56,7 +56,8 @@ func (t *topic) pingsAndWaits(p *puppet.Puppet, m *cluster.Member, change func(*
 	}
 	return t.PollQuickly(world.JoinTimeouts*t.NodeTimeout, func() error {
 		if pongs() == before {
-			return &verdict.Failure{Node: m.Name, Want: []string{"a pong to the PING of the puppet"}, Got: "none"}
+			return &verdict.Failure{Node: m.Name, Want: []string{"a pong to the PING of the puppet"}, Got: "none",
+				Detail: verdict.Unanswered(nil)}
 		}
 		return nil
 	})
@@ -153,7 +154,8 @@ func (t *topic) pongHasOffset(offset int) error {
 	if t.stranger.pong == nil {
 		return verdict.InvalidStep("there is no PONG")
 	}
-	return t.CheckEqual("", fmt.Sprint("offset ", t.stranger.pong.Offset), fmt.Sprint("offset ", offset))
+	got := t.stranger.pong.Offset
+	return verdict.Found(got, t.CheckEqual("", fmt.Sprint("offset ", got), fmt.Sprint("offset ", offset)))
 }
 
 func (t *topic) pongOmitsNoAddr(name string) error {

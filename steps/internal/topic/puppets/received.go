@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire/bus"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // Steps that check what nodes have sent to puppets, and how they list them.
@@ -122,8 +123,8 @@ func (t *topic) hasSentOldFrames(subject, name string) error {
 		n := p.Log.Count(func(s *bus.Seen) bool {
 			return s.From == m.ID && (s.Frame.Extensions > 0 || s.Frame.IsLight())
 		})
-		return t.CheckEqual(m.Name, fmt.Sprint(n, " frames with extensions or a light header"),
-			"0 frames with extensions or a light header")
+		return verdict.Found(n, t.CheckEqual(m.Name, fmt.Sprint(n, " frames with extensions or a light header"),
+			"0 frames with extensions or a light header"))
 	})
 }
 
@@ -139,15 +140,17 @@ func (t *topic) hasSentUpdate(subject, name, about, slots string, epoch int) err
 	}
 	want := fmt.Sprint(bus.Claim{ConfigEpoch: uint64(epoch), Slots: []wire.SlotRange{slotRange(slots)}})
 	return t.Each(subject, func(m *cluster.Member) error {
-		got := "no update about node " + about
+		got, claim := "no update about node "+about, verdict.None
 		p.Log.Count(func(s *bus.Seen) bool {
 			ours := s.From == m.ID && s.Frame.Type == bus.Update && s.Frame.About == owner
 			if ours {
-				got = fmt.Sprint(s.Frame.Claim)
+				claim = fmt.Sprint(s.Frame.Claim)
+				got = claim
 			}
 			return ours
 		})
-		return t.Check(m.Name, got == want, got, "an update about node "+about+" with epoch and slots "+want)
+		return verdict.Found(claim,
+			t.Check(m.Name, got == want, got, "an update about node "+about+" with epoch and slots "+want))
 	})
 }
 
@@ -260,8 +263,9 @@ func (t *topic) givesEpoch(subject, name, what, epoch string) error {
 			return t.Check(v.Of.Name, false, name+" is not listed", name+" is listed")
 		}
 		if what != "a config epoch of its own" {
-			return t.CheckEqual(v.Of.Name, fmt.Sprintf("%s has config epoch %d", name, line.ConfigEpoch),
-				fmt.Sprintf("%s has config epoch %s", name, epoch))
+			return verdict.Found(line.ConfigEpoch,
+				t.CheckEqual(v.Of.Name, fmt.Sprintf("%s has config epoch %d", name, line.ConfigEpoch),
+					fmt.Sprintf("%s has config epoch %s", name, epoch)))
 		}
 		for _, l := range v.Lines {
 			if l.ID != line.ID && l.HasFlag("master") && l.ConfigEpoch == line.ConfigEpoch {

@@ -154,8 +154,8 @@ func (t *topic) hasVoted(of, name string, votes int) error {
 	if err != nil {
 		return err
 	}
-	return t.CheckEqual(of, fmt.Sprintf("votes for %s: %d", name, votesOf(m, p)),
-		fmt.Sprintf("votes for %s: %d", name, votes))
+	return verdict.Found(votesOf(m, p), t.CheckEqual(of, fmt.Sprintf("votes for %s: %d", name, votesOf(m, p)),
+		fmt.Sprintf("votes for %s: %d", name, votes)))
 }
 
 // votesOf counts the votes that a node has sent to a puppet.

@@ -7,6 +7,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/sample"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/world"
 )
 
@@ -71,7 +72,7 @@ func (t *topic) replicasHoldAsMany() error {
 		if err != nil {
 			return err
 		}
-		return t.CheckEqual(replica.Name, fmt.Sprintf("%d keys", got), fmt.Sprintf("%d keys", want))
+		return verdict.Found(got, t.CheckEqual(replica.Name, fmt.Sprintf("%d keys", got), fmt.Sprintf("%d keys", want)))
 	})
 }
 

@@ -143,7 +143,7 @@ func (t *topic) reportsMatchingPorts(where, subject string) error {
 			for _, about := range t.Cluster.Members {
 				if err := t.CheckEqual(m.Name, about.Name+" has port "+ports[about.ID]+" "+way.name,
 					about.Name+" has port "+way.port(about)+" "+way.name); err != nil {
-					return err
+					return verdict.Found(ports[about.ID], err)
 				}
 			}
 		}

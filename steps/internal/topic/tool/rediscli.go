@@ -140,7 +140,8 @@ func (t *topic) redisCLIPrinted(text string, printed bool) error {
 	if !printed {
 		want = "no " + want
 	}
-	return t.Check("", printed == strings.Contains(t.tool.output, resolved), t.tool.outcome(), want)
+	return verdict.Found(t.tool.output,
+		t.Check("", printed == strings.Contains(t.tool.output, resolved), t.tool.outcome(), want))
 }
 
 func (t *topic) clusterCheckIsClean(subject string) error {

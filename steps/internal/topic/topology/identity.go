@@ -127,8 +127,8 @@ func (t *topic) areInOneShard(names, are string) error {
 			first = id
 			return t.Check(m.Name, cluster.IDPattern.MatchString(id), id, "40 lower-case hexadecimal digits")
 		}
-		return t.Check(m.Name, (id == first) == (are == "are"), id,
-			"shard ids that "+are+" the same; the first is "+first)
+		return verdict.Found(id == first, t.Check(m.Name, (id == first) == (are == "are"), id,
+			"shard ids that "+are+" the same; the first is "+first))
 	})
 }
 

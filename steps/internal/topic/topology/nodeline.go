@@ -10,6 +10,7 @@ import (
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/parse"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // Steps that check a node's line in CLUSTER NODES: its format, flags and times.
@@ -129,6 +130,7 @@ func (t *topic) isFlagged(subject, name, flag string, wanted bool) error {
 	}
 	return t.EachView(subject, func(v *cluster.View) error {
 		l, _ := v.Line(name)
-		return t.Check(v.Of.Name, l.HasFlag(flag) == wanted, fmt.Sprintf("%s has the flags %v", name, l.Flags), want)
+		return verdict.Found(strings.Join(l.Flags, ","),
+			t.Check(v.Of.Name, l.HasFlag(flag) == wanted, fmt.Sprintf("%s has the flags %v", name, l.Flags), want))
 	})
 }

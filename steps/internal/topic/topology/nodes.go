@@ -66,7 +66,7 @@ func (t *topic) doNotSuspect(subject, name string) error {
 func (t *topic) checkStates(v *cluster.View, names, state string) error {
 	for _, name := range strings.Split(names, ", ") {
 		if err := t.CheckEqual(v.Of.Name, name+" is "+v.State(name), name+" is "+state); err != nil {
-			return err
+			return verdict.Found(v.State(name), err)
 		}
 	}
 	return nil
@@ -92,8 +92,9 @@ func (t *topic) doNotList(subject, name string) error {
 
 func (t *topic) nameOwner(subject, owner string, slot int) error {
 	return t.EachView(subject, func(v *cluster.View) error {
-		return t.CheckEqual(v.Of.Name, fmt.Sprintf("slot %d is owned by %s", slot, v.Owner(slot)),
-			fmt.Sprintf("slot %d is owned by %s", slot, owner))
+		return verdict.Found(v.Owner(slot),
+			t.CheckEqual(v.Of.Name, fmt.Sprintf("slot %d is owned by %s", slot, v.Owner(slot)),
+				fmt.Sprintf("slot %d is owned by %s", slot, owner)))
 	})
 }
 
@@ -169,5 +170,6 @@ func (t *topic) noPrimaryHasOpenSlot() error {
 }
 
 func (t *topic) noOpenSlot(v *cluster.View) error {
-	return t.Check(v.Of.Name, len(v.OpenSlots()) == 0, "open slots: "+strings.Join(v.OpenSlots(), ", "), "no open slot")
+	open := strings.Join(v.OpenSlots(), ", ")
+	return verdict.Found(open, t.Check(v.Of.Name, open == "", "open slots: "+open, "no open slot"))
 }

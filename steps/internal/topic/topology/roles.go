@@ -25,28 +25,30 @@ func (t *topic) roleStatements() []step.Sentence {
 
 func (t *topic) listAsReplica(subject, name, primary string) error {
 	return t.EachView(subject, func(v *cluster.View) error {
-		return t.CheckEqual(v.Of.Name, name+" is "+v.Role(name), name+" is replica of "+primary)
+		return verdict.Found(v.Role(name),
+			t.CheckEqual(v.Of.Name, name+" is "+v.Role(name), name+" is replica of "+primary))
 	})
 }
 
 func (t *topic) listAsPrimary(subject, name string) error {
 	return t.EachView(subject, func(v *cluster.View) error {
-		return t.CheckEqual(v.Of.Name, name+" is "+v.Role(name), name+" is primary")
+		return verdict.Found(v.Role(name), t.CheckEqual(v.Of.Name, name+" is "+v.Role(name), name+" is primary"))
 	})
 }
 
 func (t *topic) areReplicas(names string) error {
 	return t.EachView("nodes "+names, func(v *cluster.View) error {
 		role := v.Role(v.Of.Name)
-		return t.Check(v.Of.Name, strings.HasPrefix(role, "replica"), "it is "+role, "it is a replica")
+		return verdict.Found(role,
+			t.Check(v.Of.Name, strings.HasPrefix(role, "replica"), "it is "+role, "it is a replica"))
 	})
 }
 
 func (t *topic) exactlyOneIsPrimary(names, subject string) error {
 	return t.EachView(subject, func(v *cluster.View) error {
 		primaries := primariesAmong(v, names)
-		return t.Check(v.Of.Name, len(primaries) == 1, "primaries: "+strings.Join(primaries, ", "),
-			"one primary among "+names)
+		return verdict.Found(len(primaries),
+			t.Check(v.Of.Name, len(primaries) == 1, "primaries: "+strings.Join(primaries, ", "), "one primary among "+names))
 	})
 }
 
@@ -71,8 +73,8 @@ func (t *topic) otherIsItsReplica(names, subject string) error {
 		}
 		for _, name := range strings.Split(names, ", ") {
 			if name != primaries[0] {
-				return t.CheckEqual(v.Of.Name, fmt.Sprintf("%s is %s", name, v.Role(name)),
-					fmt.Sprintf("%s is replica of %s", name, primaries[0]))
+				return verdict.Found(v.Role(name), t.CheckEqual(v.Of.Name, fmt.Sprintf("%s is %s", name, v.Role(name)),
+					fmt.Sprintf("%s is replica of %s", name, primaries[0])))
 			}
 		}
 		return verdict.InvalidStep("%s is only one node", names)

@@ -9,6 +9,7 @@ import (
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/cluster"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 )
 
 // pairs matches "A1 after A, B1 after B" or "A with A1, B with B1".
@@ -162,7 +163,7 @@ func (t *topic) shardsHaveSlots(subject string, want int) error {
 				count += r.To - r.From + 1
 			}
 		}
-		return t.CheckEqual(m.Name, strconv.Itoa(count)+" slots", strconv.Itoa(want)+" slots")
+		return verdict.Found(count, t.CheckEqual(m.Name, strconv.Itoa(count)+" slots", strconv.Itoa(want)+" slots"))
 	})
 }
 

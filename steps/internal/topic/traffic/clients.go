@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/compose/wire"
 	"github.com/clusterspec/clusterspec/steps/internal/step"
+	"github.com/clusterspec/clusterspec/steps/internal/verdict"
 	"github.com/clusterspec/clusterspec/steps/internal/workload"
 )
 
@@ -128,10 +129,14 @@ func (t *topic) acknowledgedWritesAreThere() error {
 
 func (t *topic) noWriteIsLost() error {
 	lost := t.CountWrites()
-	return t.Check("", len(lost) == 0 && t.Writes.Unread == 0 && t.Writes.Acknowledged > 0,
+	err := t.Check("", len(lost) == 0 && t.Writes.Unread == 0 && t.Writes.Acknowledged > 0,
 		fmt.Sprintf("of %d keys %d lost it and %d cannot be read: %s", t.Writes.Keys, len(lost), t.Writes.Unread,
 			strings.Join(lost, "; ")),
 		"the last acknowledged write in every key")
+	if len(lost) > 0 {
+		return t.WrongData(err)
+	}
+	return err
 }
 
 func (t *topic) noStaleReads() error {
@@ -139,7 +144,7 @@ func (t *topic) noStaleReads() error {
 	for _, c := range t.Traffic.Clients {
 		writes += c.Writes
 		if err := t.Check("", c.Stale == "", c.Stale, "no value older than one acknowledged before"); err != nil {
-			return err
+			return t.WrongData(err)
 		}
 	}
 	return t.Check("", writes > 0, "no write", "writes")
@@ -165,7 +170,7 @@ func (t *topic) clientsWereRedirected() error {
 			n += own.Moved + own.Ask
 		}
 	}
-	return t.Check("", n > 0, "no redirection", "at least one ASK or MOVED")
+	return verdict.Found(n, t.Check("", n > 0, "no redirection", "at least one ASK or MOVED"))
 }
 
 func (t *topic) keysOfSlotsAreOn(from, to int, name string) error {
