@@ -124,7 +124,8 @@ func TestConsoleGroupsInvariants(t *testing.T) {
 	r.Results = r.Results[:40]
 	for i := range r.Results {
 		r.Results[i].Verdict, r.Results[i].Target = Fail, "young"
-		r.Results[i].Failure = &Failure{Message: fmt.Sprintf("invariant: node A%d says 3 and %d", i, i)}
+		r.Results[i].Reason = ""
+		r.Results[i].Failure = &Failure{Rule: "a rule", Message: fmt.Sprintf("invariant: node A%d says 3 and %d", i, i)}
 	}
 	r.Results[7].Failure.Message = "invariant: two nodes own slot 5"
 	r.Results[8].Failure = &Failure{Message: "no answer"}

@@ -71,8 +71,8 @@ var stages = map[judge.Kind]map[string]stage{
 	judge.Dismissed: {"storm": inStorm{at: "the cluster recovers", step: failsOnce, stalls: true}.play},
 }
 
-// TestExcuses injects an unrelated crash, hang and lost write into real servers behind every kind of excuse. Each has to
-// be reported with its class, and only the run without one may exit with 0.
+// TestExcuses injects an unrelated crash, hang and lost write into real servers behind every kind of excuse. Each has
+// to be reported with its class, and only the run without one may exit with 0.
 func TestExcuses(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
@@ -196,7 +196,8 @@ type stagedPlayer struct {
 var stepLine = regexp.MustCompile(`(?m)^ *(Given|When|Then|And) .*`)
 
 func (p *stagedPlayer) Play(ctx context.Context, feature string, _ bool) (*Played, error) {
-	at := slices.IndexFunc(stepLine.FindAllString(feature, -1), func(s string) bool { return strings.Contains(s, p.at) })
+	at := slices.IndexFunc(stepLine.FindAllString(feature, -1),
+		func(s string) bool { return strings.Contains(s, p.at) })
 	if at < 0 || p.hasPlayed.Swap(true) {
 		return &Played{Report: &reports.Report{Results: []reports.Result{{Verdict: reports.Pass}}},
 			Observed: []record.Observation{{State: record.SlotMoved}}}, nil
@@ -232,7 +233,8 @@ func (s inStorm) play(t *testing.T, on *saboteur) (int, []reports.Result) {
 	return exit, p.seen
 }
 
-// TestBreakdownInAProbe expects that a crash or a hang while the target is examined fails the run, until it is declared.
+// TestBreakdownInAProbe expects that a crash or a hang while the target is examined fails the run, until it is
+// declared.
 func TestBreakdownInAProbe(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()

@@ -12,8 +12,8 @@ import (
 )
 
 // If this machine stalls, nodes answer late and their peers suspect them. A failure that depends on time then says
-// nothing about the server, so the scenario is repeated, and the report says so. A scenario that fails every time counts
-// as failed. One that has missed a window of time is repeated too, and stays inconclusive if it always does.
+// nothing about the server, so the scenario is repeated, and the report says so. A scenario that fails every time
+// counts as failed. One that has missed a window of time is repeated too, and stays inconclusive if it always does.
 
 // maxStallRetries limits how often a scenario is repeated after a stall.
 const maxStallRetries = 2

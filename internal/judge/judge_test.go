@@ -15,14 +15,16 @@ func TestNoExcuseCoversASevereFailureThatItDoesNotName(t *testing.T) {
 	late := result.Failure{Class: result.ClassTiming, DependsOnTime: true}
 	for _, kind := range Kinds() {
 		excuses := []Excuse{{Kind: kind}, {Kind: kind, Only: &Symptom{}}}
-		if d := Decide(failed(late), excuses...); d.Excuse != 0 || d.Verdict == result.Fail || d.Verdict == result.Pass {
+		d := Decide(failed(late), excuses...)
+		if d.Excuse != 0 || d.Verdict == result.Fail || d.Verdict == result.Pass {
 			t.Errorf("%s: a late reply gives %+v", kind, d)
 		}
 		for _, class := range []result.Class{result.ClassCrash, result.ClassHang, result.ClassWrongData} {
 			alone, behind := result.Failure{Class: class}, late
 			behind.Also = []result.Failure{alone}
 			for _, f := range []result.Failure{alone, behind} {
-				if d := Decide(failed(f), excuses...); d.Verdict != result.Fail || !strings.Contains(d.Objection, string(class)) {
+				d := Decide(failed(f), excuses...)
+				if d.Verdict != result.Fail || !strings.Contains(d.Objection, string(class)) {
 					t.Errorf("%s: %+v gives %+v", kind, f, d)
 				}
 			}

@@ -43,7 +43,8 @@ func (r Releases) nextFix(version string) string {
 
 // String returns "Redis since 7.0.13, fixed in 7.2.4".
 func (r Releases) String() string {
-	return ProductName(r.Server) + text.After(" since ", text.List(r.Since)) + text.After(", fixed in ", text.List(r.Fixed))
+	return ProductName(r.Server) + text.After(" since ", text.List(r.Since)) +
+		text.After(", fixed in ", text.List(r.Fixed))
 }
 
 // ProductName returns the name of a server as people write it.

@@ -45,7 +45,8 @@ func (t *Target) expectProbesOf(earlier Target) {
 	}
 }
 
-// isWorseThan reports whether the result has a severe failure that is not excused, and that an earlier one did not have.
+// isWorseThan reports whether the result has a severe failure that is not excused, and that an earlier one did not
+// have.
 func (x *Result) isWorseThan(earlier *Result) bool {
 	return x.Verdict != Deviation && slices.ContainsFunc(x.Failure.All(),
 		func(f Failure) bool {

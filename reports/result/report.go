@@ -90,7 +90,8 @@ type Target struct {
 	Leave string `json:"leave,omitempty"`
 	// Lacks maps the abilities that the target lacks, by their @needs: names, to what the probe observed.
 	Lacks map[string]string `json:"lacks,omitempty"`
-	// ProbeFailures are the crashes and hangs while the target was examined. They fail the run unless they are expected.
+	// ProbeFailures are the crashes and hangs while the target was examined. They fail the run unless they are
+	// expected.
 	ProbeFailures []ProbeFailure `json:"probeFailures,omitempty"`
 	// Joined means that the target took part. Otherwise Reason says why, with a short first line. For a target that
 	// took part, Reason is a caveat, for example that its version is newer than any known one.

@@ -45,8 +45,8 @@ type Result struct {
 	Declared *Declared `json:"declared,omitempty"`
 	// KnownBug is a bug of the server's release that shows in this case, whatever the verdict; nil if there is none.
 	KnownBug *KnownBug `json:"knownBug,omitempty"`
-	// Before is the verdict in the baseline. It is empty if there is no baseline, if that lacks the case, or if the case
-	// now has a severe failure that it did not have there.
+	// Before is the verdict in the baseline. It is empty if there is no baseline, if that lacks the case, or if the
+	// case now has a severe failure that it did not have there.
 	Before Verdict `json:"before,omitempty"`
 	// Timeline is the traffic and the faults, for a sequence diagram.
 	Timeline Timeline `json:"timeline,omitzero"`

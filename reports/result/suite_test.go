@@ -29,13 +29,14 @@ func TestTheCoreLeads(t *testing.T) {
 		reached          int
 		headline, ladder string
 	}{
-		"without Lua": {coreRun(pass, pass, noLua), 2, "acme is a correct Redis Cluster; ",
+		"without Lua": {coreRun(pass, pass, noLua), 2, "acme passes 2 of 2 required core cases; ",
 			"core 2 of 2, commands 0 of 1"},
-		"a command fails": {coreRun(pass, pass, Result{Verdict: Fail}), 2, "acme is a correct Redis Cluster; 1 unexp",
-			"first failure: c"},
-		"a fault of the release": {coreRun(fault, pass, pass), 2, "acme is a correct", "known bug in a: a bug"},
-		"a declared failure":     {coreRun(pass, declared, pass), 1, "acme passes 1 of 2 cases of the core", "→  2 high"},
-		"interrupted":            {coreRun(pass, Result{Verdict: NotRun}, pass), 1, "nothing failed, but", "unknown"},
+		"a command fails": {coreRun(pass, pass, Result{Verdict: Fail}), 2,
+			"acme passes 2 of 2 required core cases; 1 unexp", "first failure: c"},
+		"a fault of the release": {coreRun(fault, pass, pass), 2,
+			"acme passes 1 of 2 required core cases (1 known bug)", "known bug in a: a bug"},
+		"a declared failure": {coreRun(pass, declared, pass), 1, "acme passes 1 of 2 required core cases", "→  2 high"},
+		"interrupted":        {coreRun(pass, Result{Verdict: NotRun}, pass), 1, "nothing failed, but", "unknown"},
 	} {
 		climb, _ := c.report.Climb("acme")
 		headline, ladder := c.report.Headline(), c.report.LadderText("acme")

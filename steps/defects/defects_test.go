@@ -143,7 +143,7 @@ func TestNoticed(t *testing.T) {
 				Expected: []string{"1"}, Got: "2"}}, true},
 		{"an invariant is broken",
 			reports.Result{Verdict: reports.Fail,
-				Failure: &reports.Failure{Step: "After the scenario", Message: "invariant"}}, true},
+				Failure: &reports.Failure{Step: "After the scenario", Rule: "a rule", Message: "invariant"}}, true},
 		{"the cluster did not form",
 			reports.Result{Verdict: reports.Fail,
 				Failure: &reports.Failure{Step: "Given a cluster of 3 primaries", Message: "did not form"}}, false},

@@ -10,8 +10,8 @@ import (
 
 // This file has the two rules that need a majority of the primaries with slots: takeovers, and declaring a failure.
 
-// A node forgets a failure report after reportTimeouts node timeouts. A frame may take effect up to lagTimeouts after it
-// was recorded.
+// A node forgets a failure report after reportTimeouts node timeouts. A frame may take effect up to lagTimeouts after
+// it was recorded.
 const (
 	reportTimeouts = 2
 	lagTimeouts    = 2

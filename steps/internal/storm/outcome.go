@@ -25,7 +25,8 @@ type outcome struct {
 	round int      // in which it failed
 	stack []string // of a crash
 	known *Known   // the bug of the release that explains it
-	// brokeDown says that a node has crashed or hangs, and isDismissed that a stall of this machine explains the failure.
+	// brokeDown says that a node has crashed or hangs, and isDismissed that a stall of this machine explains the
+	// failure.
 	brokeDown, isDismissed bool
 }
 

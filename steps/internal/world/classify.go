@@ -25,13 +25,13 @@ func (w *World) WrongData(err error) error {
 		Certain: !w.Trace.HasExpiries() && !w.hadUnplannedFailover()}, err)
 }
 
-// WrongDataOn is WrongData for the keys of one node, or of the cluster if the name is "". They may still be on their way
-// while a step waits, or if the node is a replica.
+// WrongDataOn is WrongData for the keys of one node, or of the cluster if the name is "". They may still be on their
+// way while a step waits, or if the node is a replica.
 func (w *World) WrongDataOn(node string, err error) error {
 	switch {
 	case err == nil, w.awaiting > 0:
 		return err
-	case node != "" && !w.isPrimary(w.Cluster.Member(node)):
+	case node != "" && (w.Cluster == nil || !w.isPrimary(w.Cluster.Member(node))):
 		return verdict.With(verdict.Detail{Class: reports.ClassWrongData}, err)
 	}
 	return w.WrongData(err)

@@ -48,7 +48,8 @@ func (t *topic) exactlyOneIsPrimary(names, subject string) error {
 	return t.EachView(subject, func(v *cluster.View) error {
 		primaries := primariesAmong(v, names)
 		return verdict.Found(len(primaries),
-			t.Check(v.Of.Name, len(primaries) == 1, "primaries: "+strings.Join(primaries, ", "), "one primary among "+names))
+			t.Check(v.Of.Name, len(primaries) == 1, "primaries: "+strings.Join(primaries, ", "),
+				"one primary among "+names))
 	})
 }
 
