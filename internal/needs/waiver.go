@@ -1,12 +1,18 @@
 package needs
 
 import (
+	_ "embed"
 	"os"
 	"os/exec"
 	"sync"
 
 	"github.com/clusterspec/clusterspec/internal/busguard"
 )
+
+// GuardedServer is a shell script that stands in for a server with a protected cluster bus.
+//
+//go:embed guarded.sh
+var GuardedServer string
 
 // waivers has the result of BusWaiver for each program.
 var waivers sync.Map

@@ -2,7 +2,6 @@ package docker
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -45,10 +44,6 @@ func TestWaiverLeavesTheHostProtected(t *testing.T) {
 func guarded(t *testing.T, settings string) *Target {
 	t.Helper()
 	packed(t)
-	script, err := os.ReadFile("../testdata/guarded.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
 	waiver := strings.Join(needs.BusWaiver("redis-server"), " ")
 	images, err := New("docker:packed", fmt.Sprintf("packed 'WAIVER=%s' %s", waiver, settings), target.Env{})
 	if err == nil {
@@ -57,7 +52,7 @@ func guarded(t *testing.T, settings string) *Target {
 	if err != nil {
 		t.Fatal(err)
 	}
-	images.found.command = []string{"sh", "-c", string(script), "redis-server"}
+	images.found.command = []string{"sh", "-c", needs.GuardedServer, "redis-server"}
 	return images
 }
 

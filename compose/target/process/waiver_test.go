@@ -17,8 +17,8 @@ func guarded(t *testing.T, arguments string) (_ *Target, refusals func() int) {
 	t.Helper()
 	needs.Program(t, "redis-server")
 	program := filepath.Join(t.TempDir(), "redis-server")
-	text := fmt.Sprintf("#!/bin/sh\n[ \"$1\" != --version ] || exit\nREFUSALS=%q WAIVER=%q exec sh %q \"$@\"\n",
-		program+".refusals", waiver(), absolute("../testdata/guarded.sh"))
+	text := fmt.Sprintf("#!/bin/sh\n[ \"$1\" != --version ] || exit\nREFUSALS=%q WAIVER=%q\n%s",
+		program+".refusals", waiver(), needs.GuardedServer)
 	if err := os.WriteFile(program, []byte(text), 0o755); err != nil {
 		t.Fatal(err)
 	}
