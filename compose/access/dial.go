@@ -27,8 +27,11 @@ func (a Access) Dial(ctx context.Context, addr string) (net.Conn, error) {
 
 // DialThrough is like Dial, but lets the caller wrap the TCP connection below TLS.
 func (a Access) DialThrough(ctx context.Context, addr string, through func(plain net.Conn) net.Conn) (net.Conn, error) {
-	var dialer net.Dialer
-	plain, err := dialer.DialContext(ctx, "tcp", addr)
+	dial := a.Dialer
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
+	plain, err := dial(ctx, "tcp", addr)
 	if err != nil {
 		var op *net.OpError
 		if errors.As(err, &op) {

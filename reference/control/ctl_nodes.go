@@ -75,6 +75,8 @@ func (c *client) failoverCommand() *cobra.Command {
 	})
 	cmd.Flags().StringVar(&takeover.Mode, "mode", "planned",
 		"planned loses no write; force works without the primary, takeover also without a majority")
+	cmd.Flags().BoolVar(&takeover.Promote, "promote", false,
+		"do nothing if NODE is a primary already; force and takeover imply this while it answers")
 	return c.starting(cmd)
 }
 

@@ -107,7 +107,7 @@ type Plan struct {
 
 // Risk is something that would make an operation fail or do harm.
 type Risk struct {
-	Kind   string `json:"kind" enum:"memory,large-key,version,database,stray-keys,permission,writes,functions,users,open-slots,modules,members,last-copy,not-ready,primary-down,unchecked"`
+	Kind   string `json:"kind" enum:"memory,large-key,version,database,stray-keys,permission,writes,functions,users,open-slots,modules,members,last-copy,not-ready,primary-down,unchecked,lost-writes,settings"`
 	Detail string `json:"detail"`
 	// DropKeysOf is set if keys would be lost.
 	DropKeysOf string `json:"drop_keys_of,omitempty" doc:"Id of the node whose keys would be lost; force does not accept that, only drop_keys_of with this id"`

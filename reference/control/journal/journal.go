@@ -157,6 +157,11 @@ func (j *Journal) conflict(spec *Spec) error {
 		if other.State.Ended() {
 			continue
 		}
+		if spec.Rescue && other.Rescue && spec.ReplicaOf == other.ReplicaOf && spec.Node != other.Node {
+			return refuse(409, "operation %s is already replacing node %s: wait for it or cancel it", id, spec.ReplicaOf)
+		} else if spec.Rescue {
+			continue
+		}
 		if common := slots.And(other.Slots()); !common.Empty() {
 			return refuse(409, "slots %s are in the hands of operation %s: wait for it or cancel it", common, id)
 		}

@@ -83,6 +83,8 @@ type Spec struct {
 	DropKeysOf []string `json:"drop_keys_of,omitempty"`
 	// Cluster has the ids of some members at the time of the request, by which the cluster is recognized.
 	Cluster []string `json:"cluster,omitempty"`
+	// Rescue marks a failover that replaces a primary that is down. Only another one of its shard is in its way.
+	Rescue bool `json:"rescue,omitempty"`
 }
 
 // Founder is a node that a new cluster is formed of.
@@ -99,6 +101,17 @@ type Founder struct {
 type Run struct {
 	Node string `json:"node"`
 	Run  string `json:"run"`
+	// Settings are those of a process that is about to be restarted. Older entries lack them.
+	Settings *Settings `json:"settings,omitempty"`
+}
+
+// Settings are what a node must not lose in a restart. They have no secrets.
+type Settings struct {
+	MaxMemory  int64    `json:"maxmemory"`
+	Policy     string   `json:"maxmemory_policy"`
+	AppendOnly bool     `json:"appendonly"`
+	Snapshots  *bool    `json:"snapshots,omitempty"` // nil if the node does not tell
+	Users      []string `json:"users,omitempty"`     // those that are on; likewise
 }
 
 // Slots are all slots that the operation moves or assigns.

@@ -59,12 +59,19 @@ func (n *nodes) change(
 	return n.transmit(ctx, at, step)
 }
 
+// reactionWatcher is the context key of a function that tests use to see what the rule predicts for each step.
+type reactionWatcher struct{}
+
 // judge asks the rule, and returns the node that it has judged the step for.
 func (n *nodes) judge(ctx context.Context, s *sight, intent rule.Intent, step *work.Step) (endpoint, error) {
-	judged, at := rule.Step{Node: step.Node, Commands: step.Commands}, n.endpointOf(step.Node)
-	view := n.viewFor(ctx, s, judged)
-	if refusal := rule.Standing(rule.Check(view, intent, judged), intent.Spec); len(refusal) > 0 {
+	judged, at := rule.Step{Node: step.Node, Commands: step.Commands, Source: step.Source}, n.endpointOf(step.Node)
+	view := n.viewFor(ctx, s, intent, judged)
+	objections, reaction := rule.Check(view, intent, judged)
+	if refusal := rule.Standing(objections, intent.Spec); len(refusal) > 0 {
 		return at, refusal
+	}
+	if watch, isWatched := ctx.Value(reactionWatcher{}).(func(rule.Reaction)); isWatched {
+		watch(reaction)
 	}
 	if outsider := view.At[step.Node].View; outsider != nil {
 		at.id = outsider.Self

@@ -21,11 +21,6 @@ type NewNode struct {
 	ReplicaOf string `json:"replica_of,omitempty" doc:"Id or address of its primary; without one the node becomes a primary without slots"`
 }
 
-// Takeover says how a replica takes over.
-type Takeover struct {
-	Mode string `json:"mode,omitempty" enum:"planned,force,takeover" doc:"planned loses no writes; force works without the primary, takeover also without the votes of other primaries: use them only if these nodes are lost"`
-}
-
 // newPrimary is the primary that a member is to replicate.
 type newPrimary struct {
 	ReplicaOf string `json:"replica_of" minLength:"1" doc:"Id or address of the primary"`
@@ -221,8 +216,8 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 		replicas := slices.DeleteFunc(seen.Replicas(node.ID), isEmpty)
 		if len(replicas) > 0 && in.DropKeysOf == "" {
 			return nil, newProblem(http.StatusConflict, fmt.Sprintf(
-				"%s owns %d slots and does not answer; its replica has their keys, and may yet take over; %s",
-				seen.Name(node.ID), slots.Count(), rule.Rescue(seen, slices.MaxFunc(replicas, byRecency))))
+				"%s owns %d slots and does not answer; its replica has keys, and may yet take over; %s",
+				seen.Name(node.ID), slots.Count(), rule.Rescue(seen, c.successor(ctx, seen, node, "force"))))
 		}
 		if !in.Lost {
 			return nil, newProblem(http.StatusConflict, fmt.Sprintf(
@@ -243,46 +238,6 @@ func (c *Controller) removeNode(ctx context.Context, in *struct {
 		}
 	}
 	return c.start(ctx, seen, spec, in.Start, sum)
-}
-
-func (c *Controller) failover(ctx context.Context, in *struct {
-	Start
-	ID   string `path:"node_id"`
-	Body *Takeover
-}) (*Accepted, error) {
-	seen, err := c.queryCluster(ctx)
-	if err != nil {
-		return nil, err
-	}
-	node, err := findNode(seen, in.ID, http.StatusNotFound)
-	if err != nil {
-		return nil, err
-	}
-	if node.IsPrimary() && !c.repeats(in.Key) {
-		replicas := seen.Replicas(node.ID)
-		if len(replicas) == 0 {
-			return nil, newProblem(http.StatusConflict,
-				node.Address+" is a primary without replicas: no node can take over")
-		}
-		node = slices.MaxFunc(replicas, byRecency)
-	}
-	spec := journal.Spec{Kind: journal.Failover, Node: node.ID, ReplicaOf: node.Primary}
-	if in.Body != nil && in.Body.Mode != "planned" {
-		spec.Mode = in.Body.Mode
-	}
-	return c.start(ctx, seen, spec, in.Start, digest("failover", []any{in.ID, in.Body}))
-}
-
-// byRecency compares replicas. The offset of one without a link may be that of other data.
-func byRecency(a, b *topology.Member) int {
-	rank := func(m *topology.Member) []int64 {
-		var linked int64
-		if m.Stats.LinkUp {
-			linked = 1
-		}
-		return []int64{linked, min(m.Stats.Keys, 1), m.Stats.Offset}
-	}
-	return slices.Compare(rank(a), rank(b))
 }
 
 func (c *Controller) formation(ctx context.Context, in *struct {

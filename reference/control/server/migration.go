@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -120,6 +121,9 @@ func readMoves(seen *topology.Cluster, written []Move) ([]journal.Move, error) {
 // checkOpenSlots refuses slots that are open towards another node for a different reason.
 func (c *Controller) checkOpenSlots(seen *topology.Cluster, move journal.Move) error {
 	for _, open := range seen.OpenElsewhere(move.Slots, move.To) {
+		if slices.Contains(move.Shard, open.To) {
+			continue // the target has failed over
+		}
 		if op := c.moving(open.Slot); op == nil || op.State.Ended() {
 			return newProblem(http.StatusConflict, fmt.Sprintf(
 				"slot %d is open from %s to %s, by somebody else: finish that first, or move the slot there",

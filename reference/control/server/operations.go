@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/clusterspec/clusterspec/internal/httpguard"
+	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
@@ -96,7 +97,7 @@ func (c *Controller) resume(ctx context.Context, in *struct {
 	}
 	if resumed := *op; op.State == journal.Paused || op.State == journal.Failed {
 		resumed.Force, resumed.DropKeysOf = op.Force || in.Force, slices.Concat(op.DropKeysOf, dropped)
-		if err := refuse(c.foresee(ctx, &resumed), resumed.Spec); err != nil {
+		if err := refuse(c.nodes.foresee(ctx, c.agreement, &resumed), resumed.Spec); err != nil {
 			return nil, err
 		}
 	}
@@ -175,6 +176,12 @@ func (r *runner) startReverse(ctx context.Context, op *journal.Operation) {
 		return // tried again at the next turn
 	}
 	spec, err := reverse(seen, op)
+	if err == nil {
+		refusal := rule.Standing(r.nodes.foresee(ctx, r.agreement, &journal.Operation{Spec: spec}), spec)
+		if !refusal.Only(rule.Members, rule.NotReady) { // the operation waits for these
+			err = fmt.Errorf("the slots have not moved back: %w", refusal)
+		}
+	}
 	entry := journal.Entry{Accept: &journal.Accept{Spec: spec, Key: "take back " + op.ID}}
 	if err != nil {
 		no := false

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -49,9 +50,9 @@ func (n *nodes) look(ctx context.Context) (*sight, error) {
 			all.Go(func() { round[i] = n.askView(ctx, address) })
 		}
 		all.Wait()
-		answers = append(answers, round...)
+		answers = withoutDetours(append(answers, round...))
 		ours = withoutStrangers(answers, before.Cluster)
-		next = n.unqueried(ours, asked)
+		next = n.unqueried(ours, asked, before)
 		if len(next) == 0 && !slices.ContainsFunc(ours, func(a rule.Answer) bool { return a.View != nil }) {
 			next = slices.DeleteFunc(slices.Clone(n.seeds), func(seed string) bool { return asked[seed] })
 		}
@@ -76,6 +77,18 @@ func (n *nodes) look(ctx context.Context) (*sight, error) {
 		return s, fmt.Errorf("no node answers: %s", strings.Join(troubles, "; "))
 	}
 	return s, nil
+}
+
+// withoutDetours drops the other answers of the nodes that have answered at the addresses that they announce.
+func withoutDetours(answers []rule.Answer) []rule.Answer {
+	direct := map[string]string{}
+	for _, a := range answers {
+		if a.View != nil && a.View.Node(a.View.Self).Address == a.Address {
+			direct[a.View.Self] = a.Address
+		}
+	}
+	return slices.DeleteFunc(answers,
+		func(a rule.Answer) bool { return a.View != nil && cmp.Or(direct[a.View.Self], a.Address) != a.Address })
 }
 
 // withoutStrangers replaces the answers of strangers by what is wrong with them.
@@ -125,14 +138,15 @@ func (n *nodes) known() []string {
 }
 
 // unqueried lists the addresses of nodes that the answers mention, and that have neither answered nor been queried
-// there.
-func (n *nodes) unqueried(answers []rule.Answer, asked map[string]bool) []string {
+// there. A seed may lead to another node on each connection, so a node that is found through one is queried again.
+func (n *nodes) unqueried(answers []rule.Answer, asked map[string]bool, before *sight) []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	answered := map[string]bool{}
 	for _, answer := range answers {
 		if answer.View != nil {
-			n.via[answer.View.Self], answered[answer.View.Self] = answer.Address, true
+			id := answer.View.Self
+			n.via[id], answered[id] = answer.Address, before.Views[id] != nil && n.via[id] == answer.Address
 		}
 	}
 	var next []string
@@ -190,6 +204,14 @@ func (n *nodes) keep(s *sight, all, ours []rule.Answer, troubles []string) {
 		if answer.Stats.Keys > 0 && s.Views[answer.View.Self] == nil &&
 			slices.ContainsFunc(answer.View.Nodes, isMember) {
 			s.Forgotten = append(s.Forgotten, answer)
+		}
+	}
+	s.Last = map[string]*topology.Member{}
+	for i := range s.Nodes {
+		if id := s.Nodes[i].ID; s.Views[id] == nil && n.sight.Views[id] != nil {
+			s.Last[id] = new(*n.sight.Node(id))
+		} else if s.Views[id] == nil {
+			s.Last[id] = n.sight.Last[id]
 		}
 	}
 	if !s.began.Before(n.sight.began) {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/clusterspec/clusterspec/reference/internal/storm"
 	"github.com/clusterspec/clusterspec/reference/slot"
 )
 
@@ -25,11 +24,30 @@ const (
 	keysPerTag = 80
 )
 
-// scene is a cluster on a stage: three primaries with a replica each, and an empty node.
+// site is where nodes run: in virtual time, or as processes.
+type site interface {
+	// with runs a function that may use the nodes, and no other meanwhile.
+	with(use func(hosts))
+	dial(ctx context.Context, network, address string) (net.Conn, error)
+}
+
+// hosts has the methods of storm.Stage that processes have too.
+type hosts interface {
+	Add() (port int)
+	Start(port int, options ...string)
+	Runs(port int) bool
+	Kill(port int)
+	Wipe(port int)
+	Pause(port int)
+	Heal()
+}
+
+// scene is a cluster at a site.
 type scene struct {
 	*testing.T
-	stage *stage
-	began time.Time
+	site    site
+	options []string // of new nodes
+	began   time.Time
 
 	first, second, third []*machine // the shards, as they were formed
 	spare                *machine
@@ -55,26 +73,33 @@ type machine struct {
 
 func (a *machine) address() string { return "127.0.0.1:" + strconv.Itoa(a.port) }
 
-func newScene(t *testing.T, seed uint64, firstReplicas int) *scene {
-	s := &scene{T: t, stage: newStage(seed), began: time.Now()}
+func newScene(t *testing.T, at site, options ...string) *scene {
+	s := &scene{T: t, site: at, began: time.Now(), options: append(options, strings.Fields(
+		"--repl-diskless-sync-delay 0 --user controller on nopass ~* &* +@all")...)}
 	t.Cleanup(func() {
 		for _, a := range s.all() {
 			a.client.Close()
 		}
-		close(s.stage.over)
 		if t.Failed() {
-			t.Log("\n" + strings.Join(s.story, "\n"))
+			t.Log("\n" + s.told())
 		}
-		time.Sleep(time.Minute) // for the goroutines of closed clients
 	})
-	shard := func(name string, replicas int) []*machine {
-		members := []*machine{s.add(name)}
-		for i := range replicas {
-			members = append(members, s.add(name+strconv.Itoa(i+1)))
-		}
-		return members
+	return s
+}
+
+// addShard starts the nodes of a shard, such as A, A1 and A2.
+func (s *scene) addShard(name string, replicas int) []*machine {
+	members := []*machine{s.add(name)}
+	for i := range replicas {
+		members = append(members, s.add(name+strconv.Itoa(i+1)))
 	}
-	s.first, s.second, s.third = shard("A", firstReplicas), shard("B", 1), shard("C", 1)
+	return members
+}
+
+// threeShards returns three primaries with replicas, and an empty node, in virtual time.
+func threeShards(t *testing.T, seed uint64, firstReplicas int) *scene {
+	s := newScene(t, newStage(t, seed), "--cluster-allow-replica-migration", "no")
+	s.first, s.second, s.third = s.addShard("A", firstReplicas), s.addShard("B", 1), s.addShard("C", 1)
 	s.must(s.first[0], "CLUSTER ADDSLOTS 3168 3300 3564")
 	s.must(s.second[0], "CLUSTER ADDSLOTSRANGE 0 3167 3169 3299 3301 3563 3565 8191")
 	s.must(s.third[0], "CLUSTER ADDSLOTSRANGE 8192 16383")
@@ -98,6 +123,12 @@ func (s *scene) note(format string, args ...any) {
 	s.story = append(s.story, line)
 }
 
+func (s *scene) told() string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return strings.Join(s.story, "\n")
+}
+
 func (s *scene) all() []*machine {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -106,13 +137,13 @@ func (s *scene) all() []*machine {
 
 // add starts an empty node.
 func (s *scene) add(name string) *machine {
-	a := &machine{name: name,
-		options: []string{"--repl-diskless-sync-delay", "0", "--cluster-allow-replica-migration", "no",
-			"--user", "controller", "on", "nopass", "~*", "&*", "+@all"}}
-	s.stage.with(func(nodes *storm.Stage) { a.port = nodes.Add() })
+	a := &machine{name: name, options: slices.Clone(s.options)}
+	s.site.with(func(nodes hosts) { a.port = nodes.Add() })
 	a.client = redis.NewClient(&redis.Options{Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1,
-		Addr: a.address(), ReadTimeout: time.Minute, Dialer: func(context.Context, string, string) (net.Conn, error) {
-			return s.stage.dial(a.address(), func([]byte) func() { return nil }), nil
+		Addr: a.address(), ReadTimeout: time.Minute, ReadBufferSize: buffer, WriteBufferSize: buffer,
+		PoolSize: 1000, // after as many refused connections, go-redis would wait before it dials again
+		Dialer: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return s.site.dial(ctx, network, a.address())
 		}})
 	s.start(a)
 	a.id = s.must(a, "CLUSTER MYID")
@@ -147,7 +178,7 @@ func (s *scene) form(epoch int, shards ...[]*machine) {
 }
 
 func (s *scene) start(a *machine, options ...string) {
-	s.stage.with(func(nodes *storm.Stage) {
+	s.site.with(func(nodes hosts) {
 		a.isDown = false
 		if !nodes.Runs(a.port) {
 			nodes.Start(a.port, append(slices.Clone(a.options), options...)...)
@@ -157,18 +188,29 @@ func (s *scene) start(a *machine, options ...string) {
 
 func (s *scene) kill(a *machine) {
 	s.note("%s is killed", a.name)
-	s.stage.with(func(nodes *storm.Stage) { a.isDown, a.wasStruck = true, true; nodes.Kill(a.port) })
+	s.site.with(func(nodes hosts) { a.isDown, a.wasStruck = true, true; nodes.Kill(a.port) })
 }
 
 func (s *scene) pause(a *machine) {
 	s.note("%s is paused", a.name)
-	s.stage.with(func(nodes *storm.Stage) { a.isPaused, a.wasStruck = true, true; nodes.Pause(a.port) })
+	s.site.with(func(nodes hosts) { a.isPaused, a.wasStruck = true, true; nodes.Pause(a.port) })
+}
+
+// heal ends all pauses and stalls.
+func (s *scene) heal() {
+	all := s.all()
+	s.site.with(func(nodes hosts) {
+		nodes.Heal()
+		for _, a := range all {
+			a.isPaused = false
+		}
+	})
 }
 
 // running returns the nodes that would answer.
 func (s *scene) running() (found []*machine) {
 	all := s.all()
-	s.stage.with(func(nodes *storm.Stage) {
+	s.site.with(func(nodes hosts) {
 		found = slices.DeleteFunc(all, func(a *machine) bool { return a.isDown || a.isPaused || !nodes.Runs(a.port) })
 	})
 	return found
@@ -178,7 +220,7 @@ func (s *scene) running() (found []*machine) {
 func (s *scene) supervise(ctx context.Context) {
 	for ; ctx.Err() == nil; time.Sleep(time.Second) {
 		all := s.all()
-		s.stage.with(func(nodes *storm.Stage) {
+		s.site.with(func(nodes hosts) {
 			for _, a := range all {
 				if !a.isDown && !nodes.Runs(a.port) {
 					nodes.Start(a.port, a.options...)

@@ -70,7 +70,7 @@ var damages = []damage{
 	}},
 	{name: "replica cut off", strike: (*search).cutOff},
 	{name: "replica behind", strike: func(s *search, primary, replica *machine) {
-		s.stage.with(func(nodes *storm.Stage) { nodes.StallReplica(replica.port) })
+		s.site.with(func(nodes hosts) { nodes.(*storm.Stage).StallReplica(replica.port) })
 		s.write(primary, smallTags[0], 10)
 	}},
 	{name: "target dead", strike: func(s *search, _, _ *machine) { s.kill(s.second[0]) }},
@@ -147,8 +147,8 @@ func (s *search) replace(gone *machine) {
 	s.kill(stranger)
 	s.note("%s starts at %s", stranger.name, gone.address())
 	time.Sleep(time.Second)
-	s.stage.with(func(nodes *storm.Stage) {
-		nodes.Swap(gone.port, stranger.port)
+	s.site.with(func(nodes hosts) {
+		nodes.(*storm.Stage).Swap(gone.port, stranger.port)
 		gone.port, stranger.port = stranger.port, gone.port
 	})
 	s.start(stranger)

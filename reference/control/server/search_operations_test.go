@@ -1,20 +1,11 @@
 package server
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
-	"io"
-	"log/slog"
 	"net"
-	"net/http"
-	"os"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/clusterspec/clusterspec/reference/internal/storm"
 )
 
 // operation is what a user asks of a controller.
@@ -25,6 +16,8 @@ type operation struct {
 	done func(s *search) string
 	// needsDamage says that it is refused in a healthy cluster.
 	needsDamage bool
+	// needsForce says that it is a risk in a healthy cluster.
+	needsForce bool
 }
 
 type request struct{ method, path, body string }
@@ -40,7 +33,7 @@ func moveTo(target *machine, keysPerSecond int) request {
 func one(method, path, body string) []request { return []request{{method, path, body}} }
 
 func failover(mode string) operation {
-	return operation{name: mode + " failover",
+	return operation{name: mode + " failover", needsForce: mode != "planned",
 		requests: func(s *search) []request {
 			return one("POST", "/cluster/nodes/"+s.first[1].id+"/failover", `{"mode": "`+mode+`"}`)
 		},
@@ -92,7 +85,7 @@ var operations = []operation{
 
 // untouched reports whether the damage has neither ended nor paused a node.
 func (s *search) untouched(a *machine) (is bool) {
-	s.stage.with(func(*storm.Stage) { is = !a.wasStruck })
+	s.site.with(func(hosts) { is = !a.wasStruck })
 	return is
 }
 
@@ -138,92 +131,14 @@ func (s *search) allMembers(command, want string) string {
 	return ""
 }
 
-// controlled is a controller on the stage.
-type controlled struct {
-	s    *search
-	http *http.Client
-}
-
 // startController starts a controller, whose requests to nodes pass tap.
 func (s *search) startController(tap func(address string, request []byte) func()) *controlled {
-	listener := newPipeListener()
-	dir, err := os.MkdirTemp(inMemory(), "journal")
-	if err != nil {
-		s.Fatal(err)
-	}
-	config := Config{ID: "1", Dir: dir, Log: slog.New(slog.DiscardHandler),
-		Login:  Credentials{User: "controller", Password: "any"},
-		listen: func(_, _ string) (net.Listener, error) { return listener, nil },
-		dial: func(_ context.Context, _, address string) (net.Conn, error) {
-			return s.stage.dial(address, func(request []byte) func() {
-				if tap == nil {
-					return nil
-				}
-				return tap(address, request)
-			}), nil
-		}}
-	for _, a := range s.third {
-		config.Seeds = append(config.Seeds, a.address())
-	}
-	s.tasks.Go(func() {
-		defer os.RemoveAll(dir)
-		if err := Run(s.ctx, config, nil); err != nil {
-			s.Error(err)
+	c := s.newController(s.third)
+	if tap != nil {
+		c.config.dial = func(_ context.Context, _, address string) (net.Conn, error) {
+			return s.site.(*stage).tap(address, func(request []byte) func() { return tap(address, request) }), nil
 		}
-	})
-	c := &controlled{s, &http.Client{Transport: &http.Transport{DialContext: listener.dial, DisableKeepAlives: true}}}
-	within(10*time.Second, func() bool { return c.call(request{"GET", "/readyz", ""}, nil) == "" })
+	}
+	c.start(s.ctx)
 	return c
-}
-
-// inMemory returns a folder where fsync takes no time, or "" for the usual one.
-func inMemory() string {
-	if _, err := os.Stat("/dev/shm"); err != nil {
-		return ""
-	}
-	return "/dev/shm"
-}
-
-// call sends a request, and returns why it was refused.
-func (c *controlled) call(r request, answer any) (refusal string) {
-	sent, _ := http.NewRequest(r.method, "http://localhost"+r.path, strings.NewReader(r.body))
-	response, err := c.http.Do(sent)
-	if err != nil {
-		return err.Error()
-	}
-	defer response.Body.Close()
-	body, _ := io.ReadAll(response.Body)
-	if response.StatusCode >= http.StatusBadRequest {
-		return string(bytes.TrimSpace(body))
-	}
-	_ = json.Unmarshal(body, answer) // /readyz answers in words
-	return ""
-}
-
-// request starts an operation.
-func (c *controlled) request(r request, query string) (op Operation, refusal string) {
-	if query != "" {
-		r.path += map[bool]string{false: "?", true: "&"}[strings.Contains(r.path, "?")] + query
-	}
-	c.s.note("%s %s %s", r.method, r.path, r.body)
-	if refusal = c.call(r, &op); refusal != "" {
-		c.s.note("refused: %s", refusal)
-	}
-	return op, refusal
-}
-
-// await waits for the end of an operation, for at most a time.
-func (c *controlled) await(op Operation, limit time.Duration) Operation {
-	for end, pause := time.Now().Add(limit), 50*time.Millisecond; op.Ended == nil && time.Now().Before(end); {
-		time.Sleep(pause)
-		pause = min(2*pause, time.Second)
-		before := op
-		op = Operation{}
-		if refusal := c.call(request{"GET", "/operations/" + before.ID, ""}, &op); refusal != "" {
-			c.s.Fatal(refusal)
-		} else if op.LastError != before.LastError || op.Ended != nil {
-			c.s.note("%s is %s: %s %s %q", op.ID, op.State, op.LastError, op.Advice, op.Warnings)
-		}
-	}
-	return op
 }

@@ -32,11 +32,11 @@ var oneIn = flag.Uint("one-in", 30, "TestSearch tries one in so many cases; all 
 //   - writes are not blocked for longer than the operation needs
 //   - nothing is refused in a healthy cluster
 func TestSearch(t *testing.T) {
-	redis.SetLogger(silence{})
+	quietClients()
 	for _, op := range operations {
 		t.Run(op.name, func(t *testing.T) {
 			t.Parallel()
-			steps := try(t, op, damage{}, beforeRequest, false)
+			steps := try(t, op, damage{}, beforeRequest, op.needsForce)
 			for _, d := range damages {
 				for moment := beforeRequest - 1; moment <= steps; moment++ {
 					name := fmt.Sprintf("%s/%s", d.name, momentName(moment))
@@ -69,6 +69,8 @@ func hash(text string) uint32 {
 	_, _ = io.WriteString(h, text)
 	return h.Sum32() >> 8
 }
+
+var quietClients = sync.OnceFunc(func() { redis.SetLogger(silence{}) })
 
 type silence struct{}
 
@@ -111,7 +113,7 @@ type search struct {
 func try(t *testing.T, op operation, d damage, moment int, force bool) (steps int) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
-		s := &search{scene: newScene(t, uint64(hash(t.Name())), max(1, d.replicas)), ctx: ctx, damage: d,
+		s := &search{scene: threeShards(t, uint64(hash(t.Name())), max(1, d.replicas)), ctx: ctx, damage: d,
 			moment: moment, expected: map[string]bool{}, due: make(chan struct{}), dealt: make(chan struct{})}
 		defer s.tasks.Wait()
 		defer stop()
@@ -261,12 +263,7 @@ func (s *search) judge(op operation, completed bool) {
 	if blocked := time.Duration(s.blocked.Load()); blocked > limit {
 		s.Errorf("a node has blocked writes for %v", blocked)
 	}
-	s.stage.with(func(nodes *storm.Stage) {
-		nodes.Heal()
-		for _, a := range s.machines {
-			a.isPaused = false
-		}
-	})
+	s.heal()
 	time.Sleep(storm.NodeTimeout) // for the replicas that follow a new primary
 	s.judgeKeys()
 	s.judgeStrangers()

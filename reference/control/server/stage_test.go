@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"sync"
 	"syscall"
+	"testing"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/internal/storm"
@@ -19,9 +20,13 @@ type stage struct {
 	over  chan struct{}
 }
 
-func newStage(seed uint64) *stage {
+func newStage(t *testing.T, seed uint64) *stage {
 	s := &stage{nodes: storm.NewStage(seed), calls: make(chan func()), over: make(chan struct{})}
 	go s.run()
+	t.Cleanup(func() {
+		close(s.over)
+		time.Sleep(time.Minute) // for the goroutines of closed clients
+	})
 	return s
 }
 
@@ -42,7 +47,7 @@ func (s *stage) run() {
 }
 
 // with runs a function that may use the nodes.
-func (s *stage) with(use func(*storm.Stage)) {
+func (s *stage) with(use func(hosts)) {
 	done := make(chan struct{})
 	select {
 	case s.calls <- func() { use(s.nodes); close(done) }:
@@ -51,31 +56,40 @@ func (s *stage) with(use func(*storm.Stage)) {
 	}
 }
 
-// dial connects to a node. tap sees each request, and returns what is to be done before its reply is passed on.
-func (s *stage) dial(address string, tap func(request []byte) (beforeReply func())) net.Conn {
+func (s *stage) dial(_ context.Context, _, address string) (net.Conn, error) {
+	runs := false
+	s.with(func(nodes hosts) { runs = nodes.Runs(int(netip.MustParseAddrPort(address).Port())) })
+	if !runs {
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
+	}
+	return s.tap(address, func([]byte) func() { return nil }), nil
+}
+
+// tap connects to a node. watch sees each request, and returns what is to be done before its reply is passed on.
+func (s *stage) tap(address string, watch func(request []byte) (beforeReply func())) net.Conn {
 	near, far := net.Pipe()
 	conn := &stageConn{Conn: near, lost: make(chan struct{})}
 	const backlog = 256
 	replies, hooks := make(chan []byte, backlog), make(chan func(), backlog)
 	var send func([]byte)
 	var hangUp func()
-	s.with(func(nodes *storm.Stage) {
-		send, hangUp = nodes.Connect(int(netip.MustParseAddrPort(address).Port()),
+	s.with(func(hosts) {
+		send, hangUp = s.nodes.Connect(int(netip.MustParseAddrPort(address).Port()),
 			func(data []byte) { replies <- data }, sync.OnceFunc(func() { close(conn.lost); replies <- nil }))
 	})
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		defer s.with(func(*storm.Stage) { hangUp() })
+		defer s.with(func(hosts) { hangUp() })
 		for request := make([]byte, buffer); ; {
 			n, err := far.Read(request)
 			if err != nil {
 				return
 			}
-			if hook := tap(request[:n]); hook != nil {
+			if hook := watch(request[:n]); hook != nil {
 				hooks <- hook
 			}
-			s.with(func(*storm.Stage) { send(request[:n]) })
+			s.with(func(hosts) { send(request[:n]) })
 		}
 	}()
 	go func() {

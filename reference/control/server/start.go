@@ -113,12 +113,16 @@ func (c *Controller) repeated(key, digest string) (*Accepted, error) {
 func (c *Controller) examine(
 	ctx context.Context, seen *topology.Cluster, spec journal.Spec,
 ) (objections []rule.Objection, warnings []string, err error) {
-	objections = c.foresee(ctx, &journal.Operation{Spec: spec})
+	objections = c.nodes.foresee(ctx, c.agreement, &journal.Operation{Spec: spec})
 	var found work.Findings
 	for step := range work.Examine(spec, seen, &found) {
 		step.Replies, step.Err = c.nodes.read(ctx, step)
 	}
-	objections = append(objections, found.Risks...)
+	for _, risk := range found.Risks {
+		if !slices.Contains(objections, risk) {
+			objections = append(objections, risk)
+		}
+	}
 	if found.Err != nil && len(rule.Standing(objections, spec)) == 0 {
 		err = newProblem(http.StatusServiceUnavailable, "the risks could not be checked: "+found.Err.Error())
 	}
@@ -127,23 +131,27 @@ func (c *Controller) examine(
 
 // foresee asks the rule about what is left of an operation, right after the cluster was queried. A healthy cluster
 // needs a moment to agree on a new node, and to connect a replica after a failover.
-func (c *Controller) foresee(ctx context.Context, op *journal.Operation) []rule.Objection {
+func (n *nodes) foresee(ctx context.Context, a *agreement, op *journal.Operation) []rule.Objection {
 	const moment, again = 3 * time.Second, 200 * time.Millisecond
-	s, end := c.nodes.lastSight(), time.Now().Add(moment)
+	s, end := n.lastSight(), time.Now().Add(moment)
 	for {
-		steps := rule.Foresee(s.Cluster, op)
-		objections := rule.Check(c.nodes.viewFor(ctx, s, steps...), c.agreement.intent(op.Spec), steps...)
-		objections = slices.DeleteFunc(objections, // the operation waits for that
-			func(o rule.Objection) bool { return o.Kind == rule.RecentElection })
+		objections := n.objections(ctx, s, a.intent(op.Spec), op)
 		if refusal := rule.Standing(objections, op.Spec); len(refusal) == 0 || time.Now().After(end) ||
 			!refusal.Only(rule.Members, rule.NotReady) {
 			return objections
 		}
 		time.Sleep(again)
-		later, err := c.nodes.look(ctx)
+		later, err := n.look(ctx)
 		if err != nil {
 			return objections
 		}
 		s = later
 	}
+}
+
+// objections returns what the rule has against the rest of an operation, except what that waits for.
+func (n *nodes) objections(ctx context.Context, s *sight, intent rule.Intent, op *journal.Operation) []rule.Objection {
+	steps := rule.Foresee(s.Cluster, op)
+	objections, _ := rule.Check(n.viewFor(ctx, s, intent, steps...), intent, steps...)
+	return slices.DeleteFunc(objections, func(o rule.Objection) bool { return o.Kind == rule.RecentElection })
 }

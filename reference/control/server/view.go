@@ -2,17 +2,20 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
+	"github.com/clusterspec/clusterspec/reference/control/work"
 )
 
 // viewFor adds to a sight what the rule has to know for some steps only.
-func (n *nodes) viewFor(ctx context.Context, s *sight, steps ...rule.Step) *rule.View {
+func (n *nodes) viewFor(ctx context.Context, s *sight, intent rule.Intent, steps ...rule.Step) *rule.View {
 	view := s.View
 	view.At = map[string]rule.Answer{}
 	for _, step := range steps {
@@ -27,7 +30,55 @@ func (n *nodes) viewFor(ctx context.Context, s *sight, steps ...rule.Step) *rule
 			view.Copies[replica.ID] = own
 		}
 	}
+	n.answer(ctx, &view, rule.Ask(&view, intent, steps...))
 	return &view
+}
+
+// answer adds the answers to the rule's questions. It leaves out what a node does not tell.
+func (n *nodes) answer(ctx context.Context, view *rule.View, questions rule.Questions) {
+	view.Counts, view.Settings = map[string]rule.Count{}, map[string]rule.Settings{}
+	for id, slots := range questions.Counts {
+		if count, isKnown := n.count(ctx, id, slots); isKnown {
+			view.Counts[id] = count
+		}
+	}
+	for _, id := range questions.Settings {
+		if r, err := n.ask(ctx, id, rule.SettingsCommands...); err == nil {
+			view.Settings[id] = rule.ParseSettings(view.Name(id), r[0].Text, r[1].List, r[2].List, r[3].List)
+		}
+	}
+}
+
+// count counts a node's keys in some slots and in all others. One transaction has both, since clients write.
+func (n *nodes) count(ctx context.Context, id string, slots topology.Slots) (count rule.Count, isKnown bool) {
+	info, err := n.ask(ctx, id, []string{"INFO", "keyspace"})
+	if err != nil {
+		return count, false
+	}
+	commands := [][]string{{"MULTI"}, {"INFO", "keyspace"}, {"CLUSTER", "INFO"}}
+	for slot := range slots.All() {
+		commands = append(commands, []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(slot)})
+	}
+	commands = append(commands, []string{"EXEC"})
+	for _, database := range topology.Databases(info[0].Text) {
+		replies, err := n.read(ctx, &work.Step{Node: id, Database: database, Commands: commands})
+		if err != nil {
+			return count, false
+		}
+		results := replies[len(replies)-1].List
+		if len(results) != len(commands)-2 || strings.Contains(results[1], "active_trim_running:1") {
+			return count, false // Redis counts the keys of slots that have just left until it has deleted them
+		}
+		var all int64
+		_, line, _ := strings.Cut(results[0], fmt.Sprintf("db%d:keys=", database))
+		_, _ = fmt.Sscanf(line, "%d", &all) // 0 if there are none
+		count.Outside += all
+		for _, result := range results[2:] {
+			keys, _ := strconv.ParseInt(result, 10, 64)
+			count.Inside, count.Outside = count.Inside+keys, count.Outside-keys
+		}
+	}
+	return count, true
 }
 
 // staysBehind reports whether a linked replica fails to get the writes that its primary had. A link counts as up for a

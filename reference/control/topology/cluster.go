@@ -35,6 +35,7 @@ type Stats struct {
 	Version   string
 	Run       string // run id, which changes at each restart
 	MaxMemory int64
+	Policy    string // maxmemory-policy
 	State     string // cluster_state, or "loading"; empty if unknown
 
 	Evicted    int64 // keys since the start

@@ -22,6 +22,8 @@ func ParseStats(info string) Stats {
 			stats.Memory = number()
 		case "maxmemory":
 			stats.MaxMemory = number()
+		case "maxmemory_policy":
+			stats.Policy = value
 		case "instantaneous_ops_per_sec":
 			stats.Commands = number()
 		case "master_repl_offset", "slave_repl_offset":

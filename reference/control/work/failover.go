@@ -21,9 +21,6 @@ func (w *worker) failover() (done bool, err error) {
 	return w.takeOver(w.op.Node, w.op.ReplicaOf, w.op.Mode)
 }
 
-// notTakenOver is the error of a planned failover that has paused writes in vain.
-type notTakenOver struct{ error }
-
 // takeOver sends CLUSTER FAILOVER and waits until the replica has replaced the former primary. A planned failover loses
 // no write: the primary pauses clients until the replica has caught up.
 func (w *worker) takeOver(id, former, mode string) (done bool, err error) {
@@ -42,13 +39,17 @@ func (w *worker) takeOver(id, former, mode string) (done bool, err error) {
 			return true, nil
 		case node.IsPrimary() && isLate:
 			return false, pending
+		case asked.IsZero() && node.Primary != former && (former == "" || !seen.SlotsOf(former).Empty()):
+			return false, needsUser{fmt.Errorf("%s has got another primary since the request", node.Address),
+				"if it is to replace that one, ask for a new failover"}
 		case asked.IsZero():
 			if err := w.askToTakeOver(seen, node, mode); err != nil {
 				return false, err
 			}
 			asked = w.now
 		case isLate && mode == "":
-			return false, notTakenOver{pending}
+			return false, needsUser{pending,
+				"each try pauses the writes of its shard: check the logs of both nodes, then resume the operation"}
 		case isLate:
 			return false, pending
 		}

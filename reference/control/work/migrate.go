@@ -49,7 +49,7 @@ func (w *worker) advanceSlots(seen *topology.Cluster) (done bool, err error) {
 	if err := w.count(lanes); err != nil {
 		return false, err
 	}
-	return false, w.runLanes(lanes)
+	return false, w.runLanes(keepLastSlots(lanes))
 }
 
 // runLanes runs lanes side by side.

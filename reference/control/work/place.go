@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -108,4 +109,28 @@ func (p place) join(lanes []*lane, slot int, target *topology.Member, primaries 
 		lanes[i].open.Add(slot)
 	}
 	return lanes
+}
+
+// keepLastSlots holds back one slot of each source that would lose all of them while others are on their way to it.
+// Without a slot it would become a replica. If nothing else could move, the rule has to decide.
+func keepLastSlots(lanes []*lane) []*lane {
+	leaving, isTarget := map[*topology.Member]topology.Slots{}, map[*topology.Member]bool{}
+	for _, l := range lanes {
+		leaving[l.from], isTarget[l.to] = leaving[l.from].Or(l.slots).Or(l.claimed), true
+	}
+	var kept []*lane
+	for _, l := range lanes {
+		shorter := *l
+		if isTarget[l.from] && l.from.Slots.Without(leaving[l.from]).Empty() {
+			last := first(cmp.Or(l.slots.Without(l.open), l.slots), 1)
+			shorter.slots, leaving[l.from] = l.slots.Without(last), leaving[l.from].Without(last)
+		}
+		if !shorter.slots.Or(shorter.claimed).Empty() {
+			kept = append(kept, &shorter)
+		}
+	}
+	if len(kept) == 0 {
+		return lanes
+	}
+	return kept
 }

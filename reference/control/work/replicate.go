@@ -38,6 +38,15 @@ func (w *worker) replicate(seen *topology.Cluster, node *topology.Member, of str
 	if primary.Primary != "" {
 		of = primary.Primary // the given primary has failed over: use its successor
 	}
+	if of == node.ID {
+		return true, w.warn("%s has replaced %s meanwhile", node.Address, primary.Address)
+	}
+	if current := seen.Node(of); node.Primary == of && node.Answers && !node.Stats.LinkUp && current != nil &&
+		!current.Answers {
+		if err := w.withdraw(seen, node); err != nil {
+			return false, err
+		}
+	}
 	if node.Primary != of && !rule.IsLoading(node) {
 		if _, err := w.sendCommands(node, []string{"CLUSTER", "REPLICATE", of}); err != nil {
 			return false, err
@@ -50,17 +59,53 @@ func (w *worker) replicate(seen *topology.Cluster, node *topology.Member, of str
 	return true, nil
 }
 
+// withdraw takes a new replica from a primary that has died before the first synchronization, so that it is not elected
+// without the keys. It waits with the primary whose data it has, or with any.
+func (w *worker) withdraw(seen *topology.Cluster, replica *topology.Member) error {
+	own, err := w.copyOf(replica)
+	if err != nil || replica.Has("nofailover") {
+		return err
+	}
+	factor, err := w.option(replica, "cluster-replica-validity-factor", untold)
+	if err != nil || !own.WasLinked && factor > 0 {
+		return err // it does not stand for election
+	}
+	home := ""
+	for _, primary := range answering(seen) {
+		theirs, err := w.copyOf(primary)
+		if err == nil && (theirs.History == own.History || home == "" && !own.WasLinked && !primary.Slots.Empty()) {
+			home = primary.ID
+		}
+	}
+	if home == "" {
+		return nil // it has synchronized
+	}
+	if _, err := w.sendCommands(replica, []string{"CLUSTER", "REPLICATE", home}); err != nil {
+		return err
+	}
+	return w.warn("%s went down before %s had copied it, so that replica was given to %s for the time being",
+		seen.Name(replica.Primary), replica.Address, seen.Name(home))
+}
+
+func (w *worker) copyOf(node *topology.Member) (rule.Copy, error) {
+	replies, err := w.sendCommands(node, []string{"INFO", "replication"})
+	if err != nil {
+		return rule.Copy{}, err
+	}
+	return rule.ParseCopy(replies[0].Text), nil
+}
+
 // synchronizing returns why a replica is not linked. A synchronization may take any time, unless it keeps failing.
 func (w *worker) synchronizing(seen *topology.Cluster, replica *topology.Member) error {
 	const mostTries = 5
 	stalled := fmt.Errorf("%s is not synchronized with its primary: see its log", replica.Address)
 	isBusy := rule.IsLoading(replica)
 	if !isBusy {
-		replies, err := w.sendCommands(replica, []string{"INFO", "replication"})
+		own, err := w.copyOf(replica)
 		if err != nil {
 			return err
 		}
-		isBusy = rule.ParseCopy(replies[0].Text).IsSyncing
+		isBusy = own.IsSyncing
 	}
 	if primary := seen.Node(replica.Primary); primary != nil && primary.Answers {
 		replies, err := w.sendCommands(primary, []string{"INFO", "replication"}, []string{"INFO", "stats"})

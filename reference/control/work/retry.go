@@ -150,15 +150,21 @@ func (w *worker) trouble(reason string) error {
 
 func (w *worker) end(end journal.End) error { return w.record(journal.Entry{End: &end}) }
 
+// needsUser is an error that no further try resolves.
+type needsUser struct {
+	error
+	advice string
+}
+
 // advise returns what the user should do about an error, and whether retrying is useless until then.
 func advise(err error) (advice string, hopeless bool) {
 	has := func(words ...string) bool { return containsAny(err.Error(), words...) }
-	stuck, refusal := (*stuckKey)(nil), rule.Refusal(nil)
+	stuck, refusal, final := (*stuckKey)(nil), rule.Refusal(nil), needsUser{}
 	switch {
 	case errors.As(err, &refusal):
 		return refusal.Advice() + ", then resume the operation", false
-	case errors.As(err, new(notTakenOver)):
-		return "each try pauses the writes of its shard: check the logs of both nodes, then resume the operation", true
+	case errors.As(err, &final):
+		return final.advice, true
 	case errors.As(err, &stuck) && stuck.tooLarge:
 		return "make this key smaller and resume, or resume with force. All other slots have moved, and this one is " +
 			"still served", true

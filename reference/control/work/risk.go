@@ -3,7 +3,6 @@ package work
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -226,12 +225,22 @@ func (e *examiner) replicasToWrite(primary *topology.Member) (good, least int64,
 	return good, least, err
 }
 
+// takeover warns of what the rule accepts in a failover.
 func (e *examiner) takeover() error {
 	replica := e.seen.Node(e.op.Node)
-	primary := e.seen.Node(replica.Primary)
-	if primary != nil && primary.Answers && replica.Answers {
-		if len(primary.Migrating)+len(primary.Importing) > 0 && !isValkey(primary) {
-			e.risk("open-slots", "%s has open slots, which %s would not know of", primary.Address, replica.Address)
+	switch primary, limit := e.seen.Node(replica.Primary), replica.Stats.MaxMemory; {
+	case replica.IsPrimary():
+		e.warn("%s is a primary already, so nothing changes", replica.Address)
+		return nil
+	case primary == nil || !replica.Answers:
+	case !primary.Answers && e.op.Mode != "":
+		e.warn("%s does not answer: writes that %s has not received from it are lost, and their settings were not "+
+			"compared", e.seen.Name(primary.ID), replica.Address)
+	case !primary.Answers:
+		e.unchecked("settings", primary, primary.Trouble)
+	default:
+		if own := primary.Stats.MaxMemory; limit > 0 && (own == 0 || limit < own) {
+			e.warn("%s has a maxmemory of %s, less than its primary", replica.Address, size(limit))
 		}
 		if err := e.sameUsers(primary, replica); err != nil {
 			return err
@@ -258,7 +267,7 @@ func (e *examiner) round() error {
 			}
 		}
 	}
-	return e.permittedOnAll(tryShutdown, tryFailover)
+	return errors.Join(e.unsavedSettings(), e.permittedOnAll(tryShutdown, tryFailover))
 }
 
 // lowerMaxMemory looks for primaries that use more memory than they are to get.
@@ -311,41 +320,6 @@ func parseMemory(text string) int64 {
 	number, _ := strconv.ParseInt(digits, 10, 64)
 	units := map[string]int64{"": 1, "b": 1, "k": 1e3, "kb": 1 << 10, "m": 1e6, "mb": 1 << 20, "g": 1e9, "gb": 1 << 30}
 	return number * units[text[len(digits):]]
-}
-
-// sameUsers looks for users who can log in at one node, but not at the one that is to serve them.
-func (e *examiner) sameUsers(from, to *topology.Member) error {
-	if !to.Answers {
-		return nil
-	}
-	var users [2]map[string][]string // their rules by name
-	for i, node := range []*topology.Member{from, to} {
-		replies, err := e.ask(node.ID, node.Address, []string{"ACL", "LIST"})
-		if err != nil {
-			return err
-		} else if replies[0].Err != "" {
-			e.unchecked("users", node, replies[0].Err)
-			return nil
-		}
-		users[i] = map[string][]string{}
-		for _, line := range replies[0].List {
-			if words := strings.Fields(line); len(words) > 2 && slices.Contains(words[2:], "on") {
-				users[i][words[1]] = words[2:]
-			}
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(users[0])) {
-		rules, found := users[1][name]
-		isRefused := func(rule string) bool {
-			return (rule == "nopass" || rule[0] == '#') && !slices.Contains(rules, rule)
-		}
-		if !found {
-			e.risk("users", "the user %.80q of %s is missing or off on %s", name, from.Address, to.Address)
-		} else if !slices.Contains(rules, "nopass") && slices.ContainsFunc(users[0][name], isRefused) {
-			e.risk("users", "the user %.80q of %s has another password on %s", name, from.Address, to.Address)
-		}
-	}
-	return nil
 }
 
 // readable looks for a node that cannot read the payloads and snapshots of another. The reference writes what each

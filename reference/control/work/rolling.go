@@ -1,10 +1,12 @@
 package work
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
 	"github.com/clusterspec/clusterspec/reference/control/journal"
@@ -16,6 +18,14 @@ func (w *worker) roll() (done bool, err error) {
 	seen, err := w.look()
 	if err != nil || w.halted() {
 		return false, err
+	}
+	if stopping := w.op.Stopping; stopping != nil {
+		if node := seen.Node(stopping.Node); node == nil { // it was removed meanwhile
+			return false, w.record(journal.Entry{Progress: &journal.Progress{Finished: stopping.Node}})
+		} else if node.Address == "" {
+			return false, needsUser{fmt.Errorf("node %s has restarted with a new id, without its nodes.conf", node.ID),
+				"make sure that all nodes keep their files, add the new node, remove the old id, and resume the operation"}
+		}
 	}
 	if !seen.Agree() {
 		return false, fmt.Errorf("the nodes do not agree: %s", seen.Disagree[0])
@@ -49,6 +59,13 @@ func (w *worker) configure(node *topology.Member) error {
 	}
 	if _, err := w.send(node, &Step{Commands: commands}); err != nil {
 		return err
+	}
+	for name := range w.op.Config {
+		if strings.EqualFold(name, "appendonly") {
+			if err := w.checkAppendOnly(node); err != nil {
+				return err
+			}
+		}
 	}
 	if !w.op.Temporary {
 		replies, err := w.ask(node.ID, node.Address, []string{"CONFIG", "REWRITE"})
@@ -104,6 +121,9 @@ func (w *worker) restart(seen *topology.Cluster, node *topology.Member) error {
 		if !node.IsPrimary() && !node.Stats.LinkUp {
 			return w.synchronizing(seen, node)
 		}
+		if err := cmp.Or(w.checkRestarted(node, stopping.Settings), w.checkAppendOnly(node)); err != nil {
+			return err
+		}
 		return w.record(journal.Entry{Progress: &journal.Progress{Finished: node.ID}})
 	}
 	if slots := seen.SlotsOf(node.ID); !slots.Empty() {
@@ -115,8 +135,12 @@ func (w *worker) restart(seen *topology.Cluster, node *topology.Member) error {
 		return err
 	}
 	if stopping == nil {
+		settings, _, err := w.settingsOf(node)
+		if err != nil {
+			return err
+		}
 		if err := w.record(journal.Entry{Progress: &journal.Progress{Stopping: &journal.Run{Node: node.ID,
-			Run: node.Stats.Run}}}); err != nil {
+			Run: node.Stats.Run, Settings: &settings.Settings}}}); err != nil {
 			return err
 		}
 	}
@@ -131,13 +155,18 @@ func (w *worker) restart(seen *topology.Cluster, node *topology.Member) error {
 	return fmt.Errorf("%s was stopped: start it again, unless a service manager does", node.Address)
 }
 
-// successorOf returns the replica with the highest replication offset.
+// successorOf returns the linked replica that is most like its primary, and of those the one with the highest offset.
 func successorOf(seen *topology.Cluster, primary *topology.Member) *topology.Member {
-	var best *topology.Member
-	for _, replica := range seen.Replicas(primary.ID) {
-		if replica.Answers && replica.Stats.LinkUp && (best == nil || replica.Stats.Offset > best.Stats.Offset) {
-			best = replica
-		}
+	linked := slices.DeleteFunc(seen.Replicas(primary.ID), func(m *topology.Member) bool { return !m.Stats.LinkUp })
+	if len(linked) == 0 {
+		return nil
 	}
-	return best
+	alike := slices.DeleteFunc(slices.Clone(linked), func(m *topology.Member) bool {
+		own, wanted := m.Stats, primary.Stats
+		return own.MaxMemory != wanted.MaxMemory || own.Policy != wanted.Policy || own.AppendOnly != wanted.AppendOnly
+	})
+	if len(alike) > 0 {
+		linked = alike
+	}
+	return slices.MaxFunc(linked, func(a, b *topology.Member) int { return cmp.Compare(a.Stats.Offset, b.Stats.Offset) })
 }

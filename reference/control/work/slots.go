@@ -104,9 +104,10 @@ func (w *worker) handOver(l *lane, slots topology.Slots) error {
 		}
 	}
 	if l.from == nil {
-		return w.claim(l, slots, time.Time{})
+		return w.claim(l, slots, nil)
 	}
-	if err := w.checkEmptied(l, slots); err != nil {
+	source, err := w.checkEmptied(l, slots)
+	if err != nil {
 		return err
 	}
 	if w.defect == sourceToldFirst {
@@ -118,44 +119,48 @@ func (w *worker) handOver(l *lane, slots topology.Slots) error {
 	if yieldsToLateClaims(l.to) { // a second claim would hide that it has lost them meanwhile
 		unclaimed = slots.Without(l.to.Slots)
 	}
-	if err := w.claim(l, unclaimed, w.now.Add(freshFor)); err != nil {
+	if err := w.claim(l, unclaimed, source); err != nil {
 		return err
 	}
 	l.taken = l.taken.Or(slots)
 	return w.tellOwner(l.from, slots, l.to)
 }
 
-// checkEmptied returns an error unless the source holds no key of the slots in any database, cannot have got one since,
-// and will lose them to the target's epoch. Whichever of the two nodes loses a slot deletes its keys.
-func (w *worker) checkEmptied(l *lane, slots topology.Slots) error {
+// checkEmptied returns the source as it is now, if it holds no key of the slots in any database, cannot have got
+// one since, and will lose them to the target's epoch. Whichever of the two nodes loses a slot deletes its keys.
+func (w *worker) checkEmptied(l *lane, slots topology.Slots) (*topology.Member, error) {
 	ofTarget, err := w.view(l.to)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	_, used, err := w.countKeys(l.from, slots)
 	if err != nil {
-		return err
+		return nil, err
 	} else if !used.Empty() && w.defect != keysLeftBehind {
-		return fmt.Errorf("%s still has keys in slots %s", l.from.Address, used)
+		return nil, fmt.Errorf("%s still has keys in slots %s", l.from.Address, used)
 	}
-	ofSource, err := w.view(l.from)
+	replies, err := w.sendCommands(l.from, []string{"CLUSTER", "NODES"}, []string{"INFO", "keyspace"})
 	if err != nil {
-		return err
+		return nil, err
+	}
+	ofSource, err := topology.ParseView(replies[0].Text, l.from.Address)
+	if err != nil {
+		return nil, err
 	}
 	source, target := ofSource.Node(ofSource.Self), ofTarget.Node(ofTarget.Self)
 	if source.ID != l.from.ID || target.ID != l.to.ID || !source.IsPrimary() || !target.IsPrimary() {
-		return fmt.Errorf("%s or %s is no longer the primary that it was", l.from.Address, l.to.Address)
+		return nil, fmt.Errorf("%s or %s is no longer the primary that it was", l.from.Address, l.to.Address)
 	}
 	owned := slots.Without(l.claimed)
 	open := slotsIn(source.Migrating, l.to).And(slotsIn(target.Importing, l.from))
 	if closed := owned.Without(open); !closed.Empty() {
-		return fmt.Errorf("slots %s are no longer open between %s and %s", closed, l.from.Address, l.to.Address)
+		return nil, fmt.Errorf("slots %s are no longer open between %s and %s", closed, l.from.Address, l.to.Address)
 	}
 	knowsEpoch := slices.ContainsFunc(ofTarget.Nodes, func(n topology.Node) bool { return n.Epoch >= source.Epoch })
 	if !owned.Empty() && (!knowsEpoch || source.Epoch == target.Epoch && source.Epoch > 0) {
-		return fmt.Errorf("%s and %s have yet to agree on their config epochs", l.from.Address, l.to.Address)
+		return nil, fmt.Errorf("%s and %s have yet to agree on their config epochs", l.from.Address, l.to.Address)
 	}
-	return nil
+	return &topology.Member{Node: *source, Answers: true, Stats: topology.ParseStats(replies[1].Text)}, nil
 }
 
 // view asks a single node for CLUSTER NODES.
@@ -172,16 +177,18 @@ func (w *worker) view(node *topology.Member) (*topology.View, error) {
 // target's config epoch, and the last are claimed that way; the others are set STABLE first, which avoids the
 // broadcast. All of it is one transaction, because a slot in between has no owner. Valkey refuses SETSLOT in a
 // transaction, as it waits for replicas.
-func (w *worker) claim(l *lane, slots topology.Slots, before time.Time) error {
+func (w *worker) claim(l *lane, slots topology.Slots, source *topology.Member) error {
 	step := setSlots(l.to, slots, "NODE", l.to.ID)
-	step.Before = before
+	if source != nil {
+		step.Source, step.Before = source, w.now.Add(freshFor)
+	}
 	if owner := step.Commands; len(owner) > 2 && !isValkey(l.to) {
 		quiet := [][]string{{"MULTI"}, owner[0]}
 		for _, own := range owner[1 : len(owner)-1] {
 			quiet = append(quiet, []string{"CLUSTER", "SETSLOT", own[2], "STABLE"}, own)
 		}
 		quiet = append(quiet, owner[len(owner)-1], []string{"EXEC"})
-		replies, err := w.askBy(l.to.ID, l.to.Address, &Step{Commands: quiet, Before: before})
+		replies, err := w.askBy(l.to.ID, l.to.Address, &Step{Commands: quiet, Source: source, Before: step.Before})
 		if err != nil {
 			return err
 		}

@@ -38,8 +38,9 @@ type Step struct {
 	Database int
 	// Apart sends them in pipelines of this length, in any order, and no further one after an error reply.
 	Apart   int
-	Timeout time.Duration // for each pipeline
-	Before  time.Time     // unless zero: fail instead of sending them after this time
+	Timeout time.Duration    // for each pipeline
+	Before  time.Time        // unless zero: fail instead of sending them after this time
+	Source  *topology.Member // of the slots that they claim, as just seen
 
 	Seen      *topology.Cluster
 	Replies   []Reply

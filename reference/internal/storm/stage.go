@@ -1,6 +1,10 @@
 package storm
 
-import "time"
+import (
+	"time"
+
+	"github.com/clusterspec/clusterspec/reference/server"
+)
 
 // NodeTimeout is that of all nodes.
 const NodeTimeout = nodeTimeout
@@ -40,6 +44,12 @@ func (s *Stage) Runs(port int) bool { return s.at(port).Up }
 func (s *Stage) Kill(port int) {
 	s.at(port).Kill()
 	s.at(port).checkEnded()
+}
+
+// Wipe deletes the files of a node that does not run.
+func (s *Stage) Wipe(port int) {
+	m := s.at(port)
+	m.Virtual = server.NewVirtual(s.w.clock, s.w.Chance, m)
 }
 
 // Pause stops a node until Heal.

@@ -54,13 +54,15 @@ func newWorld(c cluster, seed uint64, result *Result) *world {
 }
 
 func (w *world) addMachine(name string) *machine {
-	epoch := time.UnixMilli(1_800_000_000_000)
 	m := &machine{world: w, name: name}
 	m.Host = w.Add(w.freePort(), m)
-	m.Virtual = server.NewVirtual(func() time.Time { return epoch.Add(w.Now) }, w.Chance, m)
+	m.Virtual = server.NewVirtual(w.clock, w.Chance, m)
 	w.machines = append(w.machines, m)
 	return m
 }
+
+// clock is the wall clock of all machines.
+func (w *world) clock() time.Time { return time.UnixMilli(1_800_000_000_000).Add(w.Now) }
 
 // freePort returns a port that no machine has had.
 func (w *world) freePort() int {

@@ -16,7 +16,10 @@ const (
 	configures        // it changes neither keys, nor roles, nor who owns a slot
 	meets             // the node at the address other
 	forgets           // the node other
-	erases            // its keys are lost, or replaced by those of another shard
+	sets              // it gets other options
+	restarts          // its keys are lost, unless it has files
+	resets            // it leaves the cluster, and drops its keys
+	replicates        // its keys are replaced by those of the node other
 	promotes          // its keys replace those of the others in its shard; other is the mode
 	assigns           // it gets slots without their keys
 	claims            // the node other becomes the owner of slots
@@ -27,10 +30,23 @@ const (
 
 // change is what commands of one kind do.
 type change struct {
-	effect effect
-	other  string
-	slots  topology.Slots
-	name   string // of the command
+	effect   effect
+	other    string
+	slots    topology.Slots
+	name     string   // of the command
+	options  []string // names and values, if it sets some
+	isAtomic bool     // the slots follow their keys without a further command
+}
+
+// target returns the id of the node that becomes the owner of slots when a node gets the command, if any.
+func (c change) target(node string) string {
+	switch {
+	case c.effect == sends && c.isAtomic:
+		return c.other
+	case c.isAtomic, c.effect == claims && c.other == node:
+		return node
+	}
+	return ""
 }
 
 // Invalid is an argument with which a command is only tried: nodes check names and permissions before they refuse it.
@@ -49,7 +65,8 @@ func Reads(commands [][]string) bool { return len(changesOf(commands)) == 0 }
 // move sends too many for that.
 func IsGrave(commands [][]string) bool {
 	return slices.ContainsFunc(changesOf(commands), func(c change) bool {
-		return slices.Contains([]effect{meets, erases, promotes, assigns}, c.effect)
+		return c.isAtomic ||
+			slices.Contains([]effect{meets, sets, restarts, resets, replicates, promotes, assigns}, c.effect)
 	})
 }
 
@@ -69,7 +86,7 @@ func changesOf(commands [][]string) (all []change) {
 		if i < 0 {
 			all = append(all, one)
 		} else {
-			all[i].slots = all[i].slots.Or(one.slots)
+			all[i].slots, all[i].options = all[i].slots.Or(one.slots), slices.Concat(all[i].options, one.options)
 		}
 	}
 	return all
@@ -95,8 +112,14 @@ func changeOf(command []string) change {
 		c.effect, c.other = meets, joinAddress(arg(0), arg(1))
 	case name == "CLUSTER FORGET":
 		c.effect, c.other = forgets, arg(0)
-	case name == "SHUTDOWN", name == "CLUSTER RESET", name == "CLUSTER REPLICATE":
-		c.effect = erases
+	case name == "CONFIG SET":
+		c.effect, c.options = sets, args
+	case name == "SHUTDOWN":
+		c.effect = restarts
+	case name == "CLUSTER RESET":
+		c.effect = resets
+	case name == "CLUSTER REPLICATE":
+		c.effect, c.other = replicates, arg(0)
 	case name == "CLUSTER FAILOVER":
 		c.effect, c.other = promotes, arg(0)
 	case name == "CLUSTER ADDSLOTS":
@@ -108,11 +131,11 @@ func changeOf(command []string) change {
 			c.effect = configures
 		}
 	case name == "CLUSTER MIGRATESLOTS" && len(args) > 3:
-		c.effect, c.other, c.slots = sends, arg(len(args)-1), slotsIn(args[1:len(args)-2]...)
+		c.effect, c.other, c.slots, c.isAtomic = sends, arg(len(args)-1), slotsIn(args[1:len(args)-2]...), true
 	case name == "CLUSTER MIGRATION" && arg(0) == "IMPORT":
-		c.effect, c.slots = receives, slotsIn(args[1:]...)
+		c.effect, c.slots, c.isAtomic = receives, slotsIn(args[1:]...), true
 	case name == "CLUSTER MIGRATION" && arg(0) == "STATUS":
-	case name == "CLUSTER MIGRATION" && arg(0) == "CANCEL", slices.Contains([]string{"CONFIG SET", "CONFIG REWRITE",
+	case name == "CLUSTER MIGRATION" && arg(0) == "CANCEL", slices.Contains([]string{"CONFIG REWRITE",
 		"FUNCTION RESTORE", "CLUSTER BUMPEPOCH", "CLUSTER SET-CONFIG-EPOCH", "CLUSTER CANCELSLOTMIGRATIONS"}, name):
 		c.effect = configures
 	default:

@@ -50,13 +50,32 @@ func (v *View) isKept(node *topology.Member) bool {
 		func(keeper *topology.Member) bool { return isUp(keeper) && v.covers(keeper, node) })
 }
 
+// isForeign reports whether a replica has the data of another shard: it has changed shards, and not synchronized since.
+// Its history tells that, or, if a restart has ended that, the slots of its keys.
+func (v *View) isForeign(replica *topology.Member) bool {
+	if !replica.Answers || replica.IsPrimary() || replica.Stats.LinkUp {
+		return false
+	}
+	own, slots := v.Copies[replica.ID], v.shardSlots(replica)
+	if count := v.Counts[replica.ID]; count.Inside == 0 && count.Outside > 0 && !slots.Empty() &&
+		v.imported(replica).Empty() {
+		return true
+	}
+	return own.History != "" && slices.ContainsFunc(v.Primaries(), func(other *topology.Member) bool {
+		return other.ID != replica.Primary && v.Copies[other.ID].History == own.History && other.Slots.And(slots).Empty()
+	})
+}
+
 // keysOf describes the keys of a node for a user.
 func (v *View) keysOf(node *topology.Member) string {
 	keys := "the keys"
 	if node.Answers && v.Copies[node.ID].IsKnown {
 		keys = fmt.Sprintf("%d keys", node.Stats.Keys)
 	}
-	if slots := v.shardSlots(node); !slots.Empty() {
+	if v.isForeign(node) {
+		return keys + " of another shard"
+	}
+	if slots := v.shardSlots(node).Or(v.imported(node)); !slots.Empty() {
 		return fmt.Sprintf("%s of slots %.100s", keys, slots)
 	}
 	return keys
@@ -69,6 +88,22 @@ func Rescue(seen *topology.Cluster, replica *topology.Member) string {
 		mode = "force"
 	}
 	return fmt.Sprintf("to serve them, fail over to %s with the mode %s", replica.Address, mode)
+}
+
+// rescue is Rescue for a replica that may have the wrong data.
+func (v *View) rescue(replica *topology.Member) string {
+	if v.isForeign(replica) {
+		return replica.Address + " has another shard's data, so start its primary again"
+	}
+	return Rescue(v.Cluster, replica)
+}
+
+// leave is erase for a node that leaves its shard. That is better off without a replica that lacks its data.
+func (c *check) leave(node *topology.Member) {
+	isKeeper := func(keeper *topology.Member) bool { return keeper.Answers && c.covers(keeper, node) }
+	if !c.isForeign(node) || !slices.ContainsFunc(c.Primaries(), isKeeper) {
+		c.erase(node)
+	}
 }
 
 // erase checks a step after which a node no longer has its keys, or, after a restart, cannot take over with them.
@@ -84,6 +119,9 @@ func (c *check) erase(node *topology.Member) {
 		c.refuse(LastCopy, "%s serves %s", node.Address, c.keysOf(node))
 	case node.IsPrimary() && node.Stats.Keys > 0:
 		c.lose(LastCopy, node, "%s has %s in slots that it does not serve", node.Address, c.keysOf(node))
+	case node.IsPrimary() && len(node.Importing) > 0:
+		c.risk("open-slots", "%s imports slots %.100s, so clients can give it keys at any moment", node.Address,
+			c.imported(node))
 	case node.IsPrimary():
 	case c.isKept(node):
 		if !isUp(primary) && c.Copies[node.ID].WasLinked && !c.shardSlots(node).Empty() {
@@ -91,7 +129,7 @@ func (c *check) erase(node *topology.Member) {
 		}
 	case !isUp(primary):
 		c.lose(LastCopy, node, "%s has the last copy of %s, since its primary is down; %s", node.Address,
-			c.keysOf(node), Rescue(c.Cluster, node))
+			c.keysOf(node), c.rescue(node))
 	default:
 		c.strand(node, primary)
 	}
@@ -102,21 +140,28 @@ func (c *check) erase(node *topology.Member) {
 func (c *check) strand(replica, primary *topology.Member) {
 	if primary.Stats.Keys < replica.Stats.Keys {
 		c.lose(LastCopy, replica, "%s has %s, and its primary %s has other data with %d keys, as after a restart; %s",
-			replica.Address, c.keysOf(replica), primary.Address, primary.Stats.Keys, Rescue(c.Cluster, replica))
+			replica.Address, c.keysOf(replica), primary.Address, primary.Stats.Keys, c.rescue(replica))
 	} else {
 		c.risk(Unchecked, "%s has not synchronized with %s, so it is not known whether that has its %s",
 			replica.Address, primary.Address, c.keysOf(replica))
 	}
 }
 
-// isKeptUnseen is isKept for a node that does not answer: it has no slots, or its shard is served without it.
+// isKeptUnseen is isKept for a node that does not answer, whose files may have its keys: it neither owns nor imports
+// slots, or its shard is served without it.
 func (v *View) isKeptUnseen(node *topology.Member) bool {
 	if node.IsPrimary() {
-		return v.SlotsOf(node.ID).Empty()
+		return v.SlotsOf(node.ID).Empty() && v.imported(node).Empty() && !v.hadOnlyImports(node.ID)
 	}
 	return slices.ContainsFunc(v.fellows(node), func(keeper *topology.Member) bool {
-		return isUp(keeper) && (keeper.IsPrimary() || v.Copies[keeper.ID].WasLinked)
+		return isUp(keeper) && (keeper.IsPrimary() || v.Copies[keeper.ID].WasLinked && !v.isForeign(keeper))
 	})
+}
+
+// hadOnlyImports reports whether a node was last seen as a primary with keys and no slots, which no election replaces.
+func (v *View) hadOnlyImports(id string) bool {
+	last := v.Last[id]
+	return last != nil && last.IsPrimary() && last.Slots.Empty() && last.Stats.Keys > 0
 }
 
 // forget checks a step after which a node cannot come back, and its replicas cannot be elected.
@@ -128,9 +173,12 @@ func (c *check) forget(id string) {
 	if !node.Answers {
 		c.erase(node)
 	}
+	c.follows[id], c.hasSlots[id] = "", false
+	c.mayChangeRole(c.Replicas(id)...)
 	if c.SlotsOf(id).Empty() {
 		return
 	}
+	c.resumeElections(id)
 	if node.Answers {
 		c.refuse(LastCopy, "%s serves %s", node.Address, c.keysOf(node))
 	}
@@ -144,8 +192,16 @@ func (c *check) forget(id string) {
 
 // assign checks a step that gives a node slots without keys. Whoever has those keys deletes them when it hears of it.
 func (c *check) assign(target *topology.Member, slots topology.Slots) {
+	c.hasSlots[target.ID], c.mayRebalance = true, true
+	if target.Slots.Empty() {
+		c.resumeElections("")
+	}
 	for i := range c.Nodes {
 		node := &c.Nodes[i]
+		if node != target && !c.shardSlots(node).And(slots).Empty() {
+			c.mayChangeRole(node)
+			c.mayDropKeys(node)
+		}
 		if node == target || node.Primary == target.ID || c.Copies[node.ID].IsKnown && node.Stats.Keys == 0 {
 			continue
 		}
@@ -165,7 +221,7 @@ func (c *check) assign(target *topology.Member, slots topology.Slots) {
 			c.lose(LastCopy, node, "%s still serves %s", node.Address, c.keysOf(node))
 		default:
 			c.lose(LastCopy, node, "%s has the last copy of %s; %s", node.Address, c.keysOf(node),
-				Rescue(c.Cluster, node))
+				c.rescue(node))
 		}
 	}
 	for _, answer := range c.Forgotten {
@@ -204,13 +260,19 @@ func (c *check) send(target *topology.Member, change change) {
 	case !isUp(target) || !target.IsPrimary():
 		c.refuse(NotReady, "%s cannot take keys: it is down, or no primary", c.Name(target.ID))
 	}
+	for i := range c.Nodes {
+		if node := &c.Nodes[i]; c.hadOnlyImports(node.ID) && !c.imported(c.Last[node.ID]).And(change.slots).Empty() {
+			c.lose(Unchecked, node, "%s does not answer, and has imported keys of these slots", c.Name(node.ID))
+		}
+	}
 	// The replicas of a source give up the keys of these slots, also those that their primary did not have.
 	for _, source := range c.Primaries() {
 		if source == target || !source.Answers || source.Slots.And(change.slots).Empty() {
 			continue
 		}
 		for _, replica := range c.Replicas(source.ID) {
-			if replica.Stats.Keys > 0 && !c.Copies[replica.ID].IsSyncing && !c.covers(source, replica) {
+			if replica.Stats.Keys > 0 && !c.Copies[replica.ID].IsSyncing && !c.covers(source, replica) &&
+				!c.isForeign(replica) {
 				c.strand(replica, source)
 			}
 		}

@@ -14,23 +14,69 @@ func (c *check) failover(replica *topology.Member, mode string) {
 		return // it refuses the command
 	}
 	primary, own := c.Node(replica.Primary), c.Copies[replica.ID]
+	isLinked := replica.Stats.LinkUp &&
+		(c.isServing(primary) || isUp(primary) && !own.IsBehind && own.History == c.Copies[primary.ID].History)
 	switch {
 	case !replica.Answers:
 		c.refuse(NotReady, "%s cannot take over: %s", c.Name(replica.ID), replica.Trouble)
-	case isUp(primary) && replica.Stats.LinkUp && !own.IsBehind && own.History == c.Copies[primary.ID].History:
-		if mode != "TAKEOVER" {
-			c.restAfterElection(replica)
-		}
+	case isLinked:
+		c.relieve(replica, primary, mode)
 	case mode != "":
-		for _, other := range c.fellows(replica) {
-			c.overrule(replica, other)
-		}
-	case isUp(primary):
+		c.replace(replica)
+		c.resumeElections(replica.Primary)
+	case isUp(primary), c.isServing(primary):
 		c.refuse(NotReady, "%s is not synchronized with its primary %s, so a planned failover cannot end well",
 			replica.Address, primary.Address)
 	default:
-		c.refuse(NotReady, "a planned failover needs the primary of %s, which is down and has had %s; %s",
-			replica.Address, c.keysOf(replica), Rescue(c.Cluster, replica))
+		c.refuse(NotReady, "a planned failover needs the primary of %s, which is down; the replica has %s; %s",
+			replica.Address, c.keysOf(replica), c.rescue(replica))
+	}
+}
+
+// promote notes that the rest of a shard follows one of its replicas.
+func (c *check) promote(replica *topology.Member) {
+	for _, other := range c.fellows(replica) {
+		c.follows[other.ID], c.hasSlots[other.ID] = replica.ID, false
+	}
+	c.follows[replica.ID], c.hasSlots[replica.ID] = "", !c.shardSlots(replica).Empty()
+	c.mayChangeRole(append(c.fellows(replica), replica)...)
+	c.succeed(replica)
+}
+
+// relieve checks a failover to a replica that follows its running primary.
+func (c *check) relieve(replica, primary *topology.Member, mode string) {
+	c.promote(replica)
+	if mode != "" {
+		c.risk(LostWrites, "%s still serves clients, and the mode %s loses their latest writes: a planned failover "+
+			"loses none", primary.Address, strings.ToLower(mode))
+	}
+	if mode != "TAKEOVER" {
+		c.restAfterElection(replica)
+	}
+	if len(primary.Importing)+len(primary.Migrating) > 0 && !strings.HasPrefix(primary.Stats.Version, "valkey") {
+		c.risk("open-slots", "%s has open slots, which %s would not know of", primary.Address, replica.Address)
+	}
+	for _, other := range c.fellows(replica) {
+		if mode != "" || other != primary && !other.Stats.LinkUp {
+			c.mayDropKeys(other)
+		}
+	}
+}
+
+// replace checks a failover to a replica that does not have all writes of its primary.
+func (c *check) replace(replica *topology.Member) {
+	c.promote(replica)
+	c.mayDropKeys(c.fellows(replica)...)
+	for _, other := range c.fellows(replica) {
+		c.overrule(replica, other)
+	}
+	claimed := c.shardSlots(replica)
+	for _, owner := range c.Primaries() {
+		if owner.ID != replica.Primary && owner.Answers && !owner.Slots.And(claimed).Empty() {
+			c.lose(LastCopy, owner, "%s has not heard that %s serves slots %.100s now, and would take them",
+				replica.Address, owner.Address, owner.Slots.And(claimed))
+			c.resync(owner, replica.ID)
+		}
 	}
 }
 
@@ -39,15 +85,22 @@ func (c *check) overrule(replica, other *topology.Member) {
 	own := c.Copies[replica.ID]
 	hasCopied := own.WasLinked && !own.IsSyncing && replica.Stats.Offset > own.FormerEnd
 	switch {
-	case other.Answers && c.covers(replica, other):
+	case other.Answers && c.covers(replica, other), c.isForeign(other):
+	case c.isForeign(replica):
+		c.lose(LastCopy, other, "%s has another shard's data, and %s would drop %s", replica.Address, c.Name(other.ID),
+			c.keysOf(other))
 	case other.Answers && hasCopied && c.Copies[other.ID].History == own.History:
 		c.lose(LastCopy, other, "%s has %s, with %d bytes of writes that %s lacks", other.Address, c.keysOf(other),
 			other.Stats.Offset-replica.Stats.Offset, replica.Address)
 	case other.Answers:
 		c.lose(LastCopy, other, "%s has %s, which %s has not copied", other.Address, c.keysOf(other), replica.Address)
-	case own.IsKnown && !hasCopied && replica.Stats.Keys == 0:
+	case own.IsKnown && replica.Stats.Keys == 0 &&
+		(!hasCopied || c.Last[other.ID] != nil && c.Last[other.ID].Stats.Keys > 0):
 		c.lose(LastCopy, other, "%s is empty, and %s would drop %s when it returns", replica.Address, c.Name(other.ID),
 			c.keysOf(other))
+	case !own.IsKnown, !hasCopied && !replica.Stats.LinkUp && c.Counts[replica.ID].Inside == 0:
+		c.lose(Unchecked, other, "%s does not show that it has its shard's data, and %s would drop %s when it returns",
+			replica.Address, c.Name(other.ID), c.keysOf(other))
 	case !replica.Stats.LinkUp && c.mayRun(other):
 		c.lose(Unchecked, other, "%s does not answer, but seems to run, and may have writes that %s lacks",
 			c.Name(other.ID), replica.Address)
@@ -94,6 +147,9 @@ func Electable(seen *topology.Cluster, replica *topology.Member) error {
 		}
 		voters++
 		if !primary.Answers {
+			if (&View{Cluster: seen}).isServing(primary) {
+				ready++
+			}
 			continue
 		}
 		if n := seen.Views[primary.ID].Node(replica.ID); n != nil && n.Connected && n.Primary == replica.Primary {

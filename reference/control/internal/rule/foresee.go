@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +15,7 @@ import (
 func Foresee(seen *topology.Cluster, op *journal.Operation) (steps []Step) {
 	add := func(node *topology.Member, command ...string) {
 		if node != nil && !slices.Contains(op.Finished, node.ID) {
-			steps = append(steps, Step{node.ID, [][]string{command}})
+			steps = append(steps, Step{Node: node.ID, Commands: [][]string{command}})
 		}
 	}
 	for _, move := range op.Moves {
@@ -22,11 +23,14 @@ func Foresee(seen *topology.Cluster, op *journal.Operation) (steps []Step) {
 		if target == nil {
 			continue // the operation waits for one
 		}
-		step := Step{Node: target.ID}
+		step := Step{Node: target.ID, isForeseen: true}
 		for slot := range move.Slots.Without(op.Done).All() {
-			command := []string{"CLUSTER", "SETSLOT", strconv.Itoa(slot), "IMPORTING"}
+			number := strconv.Itoa(slot)
+			command := []string{"CLUSTER", "MIGRATION", "IMPORT", number, number}
 			if op.Kind == journal.Assign {
-				command = []string{"CLUSTER", "ADDSLOTS", strconv.Itoa(slot)}
+				command = []string{"CLUSTER", "ADDSLOTS", number}
+			} else if op.Hold {
+				command = []string{"CLUSTER", "SETSLOT", number, "IMPORTING"}
 			}
 			step.Commands = append(step.Commands, command)
 		}
@@ -39,15 +43,21 @@ func Foresee(seen *topology.Cluster, op *journal.Operation) (steps []Step) {
 			if op.Kind == journal.Rolling && len(op.Config) == 0 && node.Slots.Empty() {
 				add(node, "SHUTDOWN")
 			}
+			for _, name := range slices.Sorted(maps.Keys(op.Config)) {
+				add(node, "CONFIG", "SET", name, op.Config[name])
+			}
 		}
 	}
+	replicate := []string{"CLUSTER", "REPLICATE", seen.Shard(op.ReplicaOf)[0]}
 	switch subject := seen.Node(op.Node); {
+	case op.Kind == journal.AddNode && op.ReplicaOf != "" && subject == nil:
+		steps = append(steps, Step{Node: op.Address, Commands: [][]string{replicate}})
 	case op.Kind == journal.AddNode, op.Kind == journal.Rolling:
 		add(some, "CONFIG", "SET") // for the members
 	case op.Kind == journal.Failover:
 		add(subject, "CLUSTER", "FAILOVER", strings.ToUpper(op.Mode))
 	case op.Kind == journal.Replicate:
-		add(subject, "CLUSTER", "REPLICATE")
+		add(subject, replicate...)
 	case op.Kind == journal.Remove && subject != nil && op.Slots().Without(op.Done).Empty():
 		for _, node := range append(seen.Replicas(subject.ID), subject) {
 			if node.Answers {

@@ -137,6 +137,7 @@ func (c *check) dispute() string {
 		for j := range c.Nodes {
 			switch other := &c.Nodes[j]; {
 			case view.Node(other.ID) != nil || slices.Contains(excused, other.ID):
+			case len(view.Nodes) > 1 && c.isUnannounced(other):
 			case len(view.Nodes) == 1:
 				return member.Address + " knows no other node; if it has left, remove it"
 			default:
@@ -146,6 +147,18 @@ func (c *check) dispute() string {
 		}
 	}
 	return ""
+}
+
+// isUnannounced reports whether a new member cannot learn of a node: gossip leaves out an id without an address, and a
+// dead node without slots. One that only a minority lists has been forgotten.
+func (v *View) isUnannounced(node *topology.Member) bool {
+	listed := 0
+	for _, view := range v.Views {
+		if view.Node(node.ID) != nil {
+			listed++
+		}
+	}
+	return node.Address == "" || !node.Answers && node.Slots.Empty() && 2*listed > len(v.Views)
 }
 
 // receiver returns the member that gets a step, or nil if there is none or it is not to get it.

@@ -3,10 +3,12 @@
 //  1. Is this still my cluster? (members.go)
 //  2. Does each slot still have its data afterwards, on a node that serves it or can take over? (copies.go,
 //     failover.go)
-//  3. Could all of that be found out? If not, that is an objection too.
+//  3. Does that still hold after the cluster has reacted, and with the settings of the node that serves it then?
+//     (reaction.go, last_slot.go, settings.go)
+//  4. Could all of that be found out? If not, that is an objection too.
 //
-// commands.go says what commands change, view.go what is known of the nodes, and foresee.go which steps a request
-// leads to.
+// commands.go says what commands change, view.go what is known of the nodes, questions.go what else has to be, and
+// foresee.go which steps a request leads to.
 package rule
 
 import (
@@ -22,6 +24,10 @@ import (
 type Step struct {
 	Node     string
 	Commands [][]string
+	// Source is for a claim: the owner of the slots as it was a moment ago, when it had no key left in them.
+	Source *topology.Member
+
+	isForeseen bool // it stands for all slots of a move
 }
 
 // Intent is what a step is for.
@@ -37,6 +43,8 @@ const (
 	LastCopy       = "last-copy"       // keys would be lost
 	NotReady       = "not-ready"       // a node cannot take the keys or the role that it is to get
 	PrimaryDown    = "primary-down"    // a shard would lose a replica while it needs one
+	LostWrites     = "lost-writes"     // a failover would lose acknowledged writes
+	LostSetting    = "settings"        // a restart or a failover would lose options or users
 	Unchecked      = "unchecked"       // something could not be found out
 	RecentElection = "recent-election" // a failover has to wait
 )
@@ -97,32 +105,46 @@ func Standing(objections []Objection, spec journal.Spec) Refusal {
 	return slices.DeleteFunc(slices.Clone(objections), func(o Objection) bool { return !Stands(o, spec) })
 }
 
-// Check returns all objections to some steps.
-func Check(view *View, intent Intent, steps ...Step) []Objection {
-	c := &check{View: view, intent: intent}
+// Check returns all objections to some steps, and what the steps may cause.
+func Check(view *View, intent Intent, steps ...Step) ([]Objection, Reaction) {
+	c := &check{View: view, intent: intent, outlook: outlook{follows: map[string]string{}, hasSlots: map[string]bool{}}}
 	for _, step := range steps {
 		for _, change := range changesOf(step.Commands) {
-			c.change(step.Node, change)
+			c.change(step, change)
 		}
 	}
-	return c.objections
+	if c.mayRebalance {
+		c.migrateReplicas()
+	}
+	return c.objections, c.Reaction
 }
 
 type check struct {
 	*View
+	outlook
 	intent     Intent
 	objections []Objection
 }
 
-func (c *check) change(name string, change change) {
+func (c *check) change(step Step, change change) {
 	c.sameCluster(change)
-	node := c.receiver(name)
+	node := c.receiver(step.Node)
+	if change.effect == replicates {
+		c.replicate(node, c.Node(change.other))
+	}
 	if node == nil {
 		return
 	}
 	switch change.effect {
-	case erases:
+	case sets:
+		c.configure(node, change.options)
+	case restarts:
 		c.erase(node)
+		c.mayDropKeys(c.withReplicas(node)...)
+		c.follows[node.ID], c.mayRebalance = "", true
+	case resets:
+		c.leave(node)
+		c.resync(node, "")
 	case promotes:
 		c.failover(node, change.other)
 	case forgets:
@@ -133,9 +155,11 @@ func (c *check) change(name string, change change) {
 		c.claim(node, change)
 	case sends:
 		c.send(c.memberAt(change.other), change)
+		c.mayDropKeys(c.withReplicas(node)...)
 	case receives:
 		c.send(node, change)
 	}
+	c.handOver(step, change)
 }
 
 func (c *check) add(objection Objection) {

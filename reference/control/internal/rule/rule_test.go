@@ -92,8 +92,9 @@ func shard(t *testing.T, version string) *View {
 }
 
 func standing(view *View, spec journal.Spec, node, command string) (kinds string) {
-	step := Step{node, [][]string{strings.Fields(command)}}
-	for _, objection := range Standing(Check(view, Intent{Spec: spec}, step), spec) {
+	step := Step{Node: node, Commands: [][]string{strings.Fields(command)}}
+	objections, _ := Check(view, Intent{Spec: spec}, step)
+	for _, objection := range Standing(objections, spec) {
 		kinds += objection.Kind
 	}
 	return kinds

@@ -15,10 +15,14 @@ type View struct {
 	Copies map[string]Copy // by id, of the members that answer
 	// Forgotten has former members that no member lists any more, but that still list members, and have keys.
 	Forgotten []Answer
+	// Last has the members that do not answer as they were last seen, if they were.
+	Last map[string]*topology.Member
 
 	// The caller adds these for a step.
-	At          map[string]Answer // what the nodes at Addresses say
-	NodeTimeout time.Duration     // for a failover
+	At          map[string]Answer   // what the nodes at Addresses say
+	NodeTimeout time.Duration       // for a failover
+	Counts      map[string]Count    // by id, of those in Questions that tell
+	Settings    map[string]Settings // likewise
 }
 
 // Answer is the result of querying an address.
@@ -88,6 +92,11 @@ func (v *View) mayRun(node *topology.Member) bool {
 		}
 	}
 	return true
+}
+
+// isServing reports whether a node that does not answer the controller still serves others, as at maxclients.
+func (v *View) isServing(node *topology.Member) bool {
+	return node != nil && !node.Answers && !IsLoading(node) && v.mayRun(node)
 }
 
 // shardSlots returns the slots that a node's keys belong to. A replica remembers those of its primary when all others
