@@ -72,7 +72,7 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 		return Node{}, fmt.Errorf("%s: %w", addr, err)
 	}
 	n.RoundTrip = time.Since(sent)
-	if err := target.Refusal(addr, first); err != nil {
+	if err := refusal(addr, first); err != nil {
 		return Node{}, err
 	}
 	conn, before := session{dialed, l.limit}, l.before[addr]
@@ -102,6 +102,30 @@ func (l *collector) ask(ctx context.Context, addr string) (Node, error) {
 	return n, nil
 }
 
+// refusal returns an error for a reply after which no query is of use.
+func refusal(addr string, reply wire.Value) error {
+	if turnsAway(reply) {
+		return fmt.Errorf("%s replies %q", addr, reply.Text)
+	}
+	return target.Refusal(addr, reply)
+}
+
+// idAt returns the id of the node that a new connection reaches, or "".
+func (l *collector) idAt(ctx context.Context, addr string) string {
+	ctx, cancel := context.WithTimeout(ctx, l.limit)
+	defer cancel()
+	conn, err := wire.Dial(ctx, addr)
+	if err != nil {
+		return ""
+	}
+	defer conn.Close()
+	n := Node{Addr: addr}
+	if reply, err := conn.Do(ctx, "CLUSTER", "NODES"); err != nil || n.readView(ctx, reply) != nil {
+		return ""
+	}
+	return n.ID
+}
+
 // query sends queries in one pipeline, and notes which of them the node refuses.
 func (n *Node) query(ctx context.Context, conn session, queries ...[]string) ([]wire.Value, error) {
 	replies, err := conn.pipeline(ctx, queries...)
@@ -109,7 +133,7 @@ func (n *Node) query(ctx context.Context, conn session, queries ...[]string) ([]
 		return nil, fmt.Errorf("%s: %w", n.Addr, err)
 	}
 	for i, reply := range replies {
-		if err := target.Refusal(n.Addr, reply); err != nil {
+		if err := refusal(n.Addr, reply); err != nil {
 			return nil, err
 		}
 		if reply.IsError() {
@@ -130,7 +154,7 @@ func (n *Node) readView(ctx context.Context, reply wire.Value) (err error) {
 	if own := n.ownLine(); own != nil {
 		n.ID = own.ID
 		if own.Host == "" { // it learns its own address from other nodes
-			own.Addr, own.Host = n.Addr, hostOf(n.Addr)
+			own.Addr, own.Host, n.nameless = n.Addr, hostOf(n.Addr), true
 		}
 	}
 	if slices.ContainsFunc(n.View, isLost) {

@@ -24,7 +24,8 @@ func TestFindings(t *testing.T) {
 	var all sync.WaitGroup // they mostly wait, so there may be more than -parallel allows
 	for name, stories := range map[string]func(*testing.T){
 		"options": optionStories, "replicas": replicaStories, "places": placeStories, "nodes": nodeStories,
-		"unused": unusedStory, "majority": majorityStory,
+		"unused": unusedStory, "majority": majorityStory, "foreign": foreignStory, "histories": historiesStory,
+		"barred": barredStory, "silence": silenceStories, "endpoint": endpointStory,
 		"restarts": restartStories, "split": splitStory, "mixed": mixedStory, "certificate": certificateStory,
 		"slots":     func(t *testing.T) { slotStories(t, server("")) },
 		"databases": func(t *testing.T) { slotStories(t, "reference:cluster-databases=2") },

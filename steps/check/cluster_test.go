@@ -71,6 +71,8 @@ type testCluster struct {
 	values  map[place]string
 	// uptime, if set, replaces that of the nodes, so that their average rate of writes does not depend on this machine.
 	uptime string
+	// elections makes a check report that the replicas start none.
+	elections bool
 }
 
 // place is a key in a database.
@@ -232,6 +234,9 @@ func (c *testCluster) check() (report *Report) {
 		addrs = append(addrs, c.nodes[i].Addr())
 	}
 	o := c.options
+	if !c.elections {
+		o.Accept = append(slices.Clone(o.Accept), "no-failover")
+	}
 	o.Program, o.CLI = os.Args[0], reports.CommandLine(access.Of(c.ctx).Flags())
 	c.until("a node answers", func() bool { // on a busy machine it may not do so in time
 		if c.before != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"maps"
 	"net"
 	"slices"
@@ -54,7 +55,13 @@ func collect(ctx context.Context, addrs []string, limit time.Duration, before *F
 			f.strangers = append(f.strangers, addr)
 		}
 	}
-	f.Asked, f.Nodes, f.answers, f.Took = first.Addr, l.nodes(members), l.answers, time.Since(f.At)
+	f.Asked, f.Nodes, f.answers = first.Addr, l.nodes(members), l.answers
+	for i := range f.Nodes {
+		if n := &f.Nodes[i]; n.detour != "" && n.ip != "" {
+			n.balanced = l.isBalanced(ctx, n)
+		}
+	}
+	f.Took = time.Since(f.At)
 	return f, nil
 }
 
@@ -65,7 +72,10 @@ func (l *collector) askAll(ctx context.Context, addrs []string) error {
 	for i, addr := range addrs {
 		asking.Go(func() {
 			if answers[i], failures[i] = l.ask(ctx, addr); failures[i] != nil {
-				answers[i] = Node{Addr: addr, Trouble: failures[i].Error()}
+				answers[i] = Node{Addr: addr, Trouble: failures[i].Error(), silence: silenceOf(failures[i])}
+				if state, how := answers[i].silence.explain(); state != "" && answers[i].silence != locked {
+					failures[i] = fmt.Errorf("%w; it is %s: %s", failures[i], state, how)
+				}
 			}
 		})
 	}
@@ -97,12 +107,13 @@ func (l *collector) members(first *Node) []*Node {
 	return members
 }
 
-// unasked returns the addresses that are still to be tried: of nodes that have not answered, and those at which one
-// node looks for another in vain.
+// unasked returns the addresses that are still to be tried: of nodes that have not answered at an announced one, and
+// those at which one node looks for another in vain.
 func (l *collector) unasked(members []*Node) []string {
 	answered, unasked := map[string]bool{}, map[string]bool{}
+	where := announced(members)
 	for _, n := range members {
-		answered[n.ID] = true
+		answered[n.ID] = answered[n.ID] || n.isAt(where[n.ID])
 	}
 	for _, n := range members {
 		for _, line := range n.View {
@@ -130,10 +141,10 @@ func isLost(line wire.NodeLine) bool {
 
 // nodes returns one Node for each id that was asked for.
 func (l *collector) nodes(members []*Node) (all []Node) {
-	listed := map[string]bool{"": true}
+	listed, where := map[string]bool{"": true}, announced(members)
 	for _, n := range members {
 		if !listed[n.ID] {
-			all, listed[n.ID] = append(all, *n), true
+			all, listed[n.ID] = append(all, l.bestAnswer(*n, where[n.ID])), true
 		}
 	}
 	for _, n := range members {
@@ -153,7 +164,8 @@ func (l *collector) nodes(members []*Node) (all []Node) {
 func (l *collector) answerFor(line wire.NodeLine) Node {
 	where := addressesOf(line)
 	n := *l.answers[where[0]]
-	if byName := l.answers[where[len(where)-1]]; n.Trouble != "" && byName != nil && byName.Trouble == "" {
+	if byName := l.answers[where[len(where)-1]]; n.Trouble != "" && byName != nil &&
+		(byName.Trouble == "" || byName.silence != absent) {
 		n = *byName
 	}
 	if n.ID != "" {

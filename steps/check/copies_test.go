@@ -55,8 +55,8 @@ type sketch struct {
 	info  string // fields of INFO with spaces between them; empty: it is down
 }
 
-// judgeSketch returns the findings of a cluster in which all nodes agree.
-func judgeSketch(t *testing.T, nodes []sketch) []Finding {
+// sketchFacts returns the facts of a cluster in which all nodes agree. The fields of INFO are also the options.
+func sketchFacts(t *testing.T, nodes []sketch) *Facts {
 	t.Helper()
 	facts := &Facts{Asked: "127.0.0.1:2"}
 	for own, node := range nodes {
@@ -79,14 +79,15 @@ func judgeSketch(t *testing.T, nodes []sketch) []Finding {
 				t.Fatal(err)
 			}
 			n.Trouble, n.Info = "", wire.ParseInfo(strings.ReplaceAll(node.info, " ", "\r\n"))
-			n.keys = &slotKeys{foreign: map[int]int64{}}
+			n.Options, n.users = n.Info, map[string]string{n.Info["user"]: "rules"}
+			n.keys = &slotKeys{foreign: map[int]int64{}, hidden: int64(numberIn(n.Info["hidden"]))}
 			if strings.Contains(node.info, "holds_slot_5") {
 				n.keys.foreign[5] = 1
 			}
 		}
 		facts.Nodes = append(facts.Nodes, n)
 	}
-	return Judge(facts, Options{}).Findings
+	return facts
 }
 
 // TestAdviceFitsTheDamage expects advice that works, and that keeps the last copy of each key.
@@ -115,6 +116,29 @@ func TestAdviceFitsTheDamage(t *testing.T) {
 		"a replica has the keys of slots without an owner": {[]sketch{{"master -", "0-4 6-99", up + " holds_slot_5:1"},
 			two, three, replicaOf("1", cutOff)}, "slots-unserved", "last copy of their keys may be on 127.0.0.1:3",
 			"ADDSLOTS", 0},
+		"the replica has another shard's history": {[]sketch{dead, two, three, replicaOf("0", cutOff+" "+up)},
+			"slots-down", "may be elected without", "FORCE", 0},
+		"the replica has keys of other slots": {[]sketch{dead, two, three, replicaOf("0", cutOff+" hidden:9")},
+			"replica-wrong-data", "may have their last copy", "FORCE", 1},
+		"its new primary runs, and has fewer keys": {[]sketch{one, two, three, replicaOf("0", cutOff+" hidden:9")},
+			"replica-wrong-data", "do not fail over", "TAKEOVER", 0},
+		"an empty replica may be elected": {[]sketch{dead, two, three, replicaOf("0", "master_link_status:down "+up)},
+			"replica-wrong-data", "cluster-replica-no-failover yes", "FORCE", 1},
+		"the later offset has fewer keys": {[]sketch{dead, two, three, replicaOf("0", cutOff),
+			replicaOf("0", cutOff+" db0:keys=1 slave_repl_offset:7")}, "slots-down", "FORCE on 127.0.0.1:4", "compared", 0},
+		"the replica would evict": {[]sketch{dead, two, three,
+			replicaOf("0", cutOff+" maxmemory:1 used_memory:2 maxmemory_policy:allkeys-lru")},
+			"slots-down", "first raise its maxmemory", "keeps", 0},
+		"the primary has returned with an old snapshot": {[]sketch{
+			{"master -", "0-99", up + " master_replid2:old second_repl_offset:5"}, two, three,
+			replicaOf("0", cutOff+" slave_repl_offset:9")}, "replica-cut-off", "fewer and other data", "FORCE", 0},
+		"a primary without slots is down": {[]sketch{one, two, three, {"master,fail -", "", ""}},
+			"node-failed", "copy its files", "FORGET", 0},
+		"the replica of an empty primary is down": {[]sketch{one, two, three, {"slave,fail 0", "", ""}},
+			"node-failed", "copy its files", "FORGET", 0},
+		"a move takes the last slot of a primary with other keys": {[]sketch{{"master -", "1-99", up}, two, three,
+			{"master -", fmt.Sprintf("0 [0->-%040d]", 4), up + " holds_slot_5:1"},
+			{"master -", fmt.Sprintf("[0-<-%040d]", 3), up}}, "slots-open", "would lose its last slot", "ctl move", 0},
 		"one empty primary for three shards": {[]sketch{one, two, three, empty},
 			"no-replica", "ctl replicate", "rebalance", 1},
 		"a primary without slots has keys": {[]sketch{one, two, three, {"master -", "", up + " db0:keys=1"}},
@@ -124,7 +148,7 @@ func TestAdviceFitsTheDamage(t *testing.T) {
 		"all shards have replicas": {[]sketch{one, two, three, replicaOf("0", linked), replicaOf("1", linked),
 			replicaOf("2", linked), empty}, "no-slots", "give it a replica", "--cluster", 0},
 	} {
-		all := judgeSketch(t, c.nodes)
+		all := Judge(sketchFacts(t, c.nodes), Options{}).Findings
 		i := slices.IndexFunc(all, func(f Finding) bool { return f.ID == c.id })
 		if i < 0 {
 			t.Errorf("%s: no %s in %+v", name, c.id, all)

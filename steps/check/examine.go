@@ -18,8 +18,15 @@ func (n *Node) examine(ctx context.Context, conn session, before *Node) error {
 		return err
 	}
 	own := n.ownLine()
-	if own == nil || own.PrimaryID != "" {
+	if own == nil {
 		return nil
+	}
+	if own.PrimaryID != "" { // without a link, it may have the keys of any shard
+		i := slices.IndexFunc(n.View, func(line wire.NodeLine) bool { return line.ID == own.PrimaryID })
+		if i < 0 || n.Info["master_link_status"] != "down" {
+			return nil
+		}
+		return n.countKeys(ctx, conn, &n.View[i])
 	}
 	if before != nil && before.keys != nil && before.keys.isEmpty() && len(own.Open) == 0 &&
 		slices.Equal(before.ownLine().Slots, own.Slots) {

@@ -1,12 +1,14 @@
 // Package check examines whether a running cluster is healthy. It only reads.
 //
-//	collect.go   finds all nodes
+//	collect.go   finds all nodes; seeds.go tells their own addresses from those that only lead to them
 //	ask.go       queries one node; examine.go follows up on its answers. No other file uses the network
 //	facts.go     the replies of the nodes
 //	view.go      combines all replies into one view of the cluster
 //	findings.go  the type of a finding, and the list of all rules
 //	rules_*.go   the rules, one function each
 //	copies.go    finds replicas with the last copy of keys, which no advice may destroy
+//	silence.go   tells why a node does not answer
+//	elections.go predicts which replica takes over; failovers.go chooses the one to propose
 //	commands.go  writes the commands that findings propose
 //	lose.go      predicts the loss of nodes
 //	report.go    the report; text.go, metrics.go and page.go render it
@@ -53,8 +55,12 @@ type Node struct {
 	// Deprecated: Links is empty. View says which links are up; CLUSTER LINKS has a very long answer in large clusters.
 	Links []Link
 
-	ip       string // of Addr; only known if the node has lost contact with another
-	replaced bool   // another node answers at its address
+	ip       string  // of Addr; only known if the node has lost contact with another
+	replaced bool    // another node answers at its address
+	silence  silence // the kind of Trouble
+	nameless bool    // it does not know its own address
+	detour   string  // why it has only answered at an address that is not its announced one
+	balanced bool    // that address also leads to other nodes; only known like ip
 	installed
 	rates rates
 	keys  *slotKeys // nil: they were not counted
@@ -67,7 +73,7 @@ type installed struct{ libraries, users, modules, commands map[string]string }
 // rates are per second, at the moment.
 type rates struct{ commands, written float64 }
 
-// slotKeys says where a primary has keys outside its own slots, in all databases together.
+// slotKeys says where a node has keys outside the slots of its shard, in all databases together.
 type slotKeys struct {
 	foreign map[int]int64 // by slot
 	hidden  int64         // in slots that the node does not name: Redis 8.4 and later count only in their own

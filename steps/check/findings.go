@@ -54,8 +54,8 @@ type rule struct {
 
 // rules returns all rules in the order in which findings are shown. Causes come before their symptoms.
 func rules() []rule {
-	return slices.Concat(nodeRules(), slotRules(), servingRules(), replicaRules(), placeRules(), loadRules(),
-		optionRules(), installedRules())
+	return slices.Concat(nodeRules(), slotRules(), servingRules(), electionRules(), replicaRules(), placeRules(),
+		loadRules(), optionRules(), installedRules())
 }
 
 // Rules returns the ids of all findings.
@@ -122,6 +122,9 @@ func applyRules(p *clusterView) (found []Finding) {
 				p.byID[id].explained = true
 			}
 			p.stopped = p.stopped || f.stops
+			if slices.Contains(f.Do, unaddressed) {
+				f.Do, f.How = nil, f.How+"; for the commands, run this check where the announced addresses work"
+			}
 			if p.password && len(f.Do) > 0 {
 				f.How += "; the commands take the password from REDISCLI_AUTH"
 			}
@@ -141,7 +144,7 @@ func (f *Finding) isTransient() bool {
 // confirms reports whether an earlier finding is this one, or an earlier stage of it: a node that dies is unreachable,
 // then suspected, then failed.
 func (f *Finding) confirms(later *Finding) bool {
-	return f.key == later.key || f.ID != later.ID && f.Severity != Advice &&
+	return f.key == later.key || f.Severity != Advice &&
 		slices.ContainsFunc(f.explains, func(id string) bool { return slices.Contains(later.explains, id) })
 }
 

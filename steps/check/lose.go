@@ -19,6 +19,8 @@ type Loss struct {
 	Needed  int      `json:"primaries_needed"`
 	Shards  []Gap    `json:"shards"` // those that lose their primary
 	Stopped string   `json:"stopped,omitempty"`
+	// Notes lists what does not work afterwards, although the slots have a primary.
+	Notes []string `json:"notes,omitempty"`
 }
 
 // Gap is a shard that loses its primary.
@@ -32,7 +34,8 @@ type Gap struct {
 
 // Served reports whether all slots are served again without intervention.
 func (l *Loss) Served() bool {
-	return l.Stopped == "" && !slices.ContainsFunc(l.Shards, func(g Gap) bool { return g.By == "" })
+	return l.Stopped == "" && len(l.Notes) == 0 &&
+		!slices.ContainsFunc(l.Shards, func(g Gap) bool { return g.By == "" })
 }
 
 // defaultNodeTimeout is the default of redis-server, for nodes that do not report theirs.
@@ -45,17 +48,15 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 	if err != nil {
 		return nil, err
 	}
-	gone := func(m *member) bool { return in(m) || !p.working(m) }
-	l := &Loss{Of: of, Nodes: nodes, Needed: p.quorum(), Shards: []Gap{}}
+	gone := func(m *member) bool { return in(m) || !p.working(m) || len(m.failing) > 0 || m.isSilent(blocked) }
+	voters := only(p.members, func(m *member) bool { return !gone(m) && p.shardOf(m) != nil })
+	l := &Loss{Of: of, Nodes: nodes, Left: len(voters), Needed: p.quorum(), Shards: []Gap{}}
 	lost := make([][]bool, len(p.shards))
 	timeout, strict := defaultNodeTimeout, false
 	for i, s := range p.shards {
 		lost[i] = []bool{gone(s.primary)}
 		for _, r := range s.replicas {
-			lost[i] = append(lost[i], gone(r))
-		}
-		if !gone(s.primary) {
-			l.Left++
+			lost[i] = append(lost[i], gone(r) || p.doubt(r, voters) != "")
 		}
 		if millis := numberIn(s.primary.option("cluster-node-timeout")); millis > 0 {
 			timeout = time.Duration(millis) * time.Millisecond
@@ -69,18 +70,47 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 		}
 	}
 	for i, s := range p.shards {
+		serving, survivors := []*member{s.primary}, slices.DeleteFunc(slices.Clone(s.replicas), gone)
+		replicas := len(only(survivors, func(r *member) bool { return lost[i][0] || !r.isCutOff() }))
 		if lost[i][0] {
-			survivors := slices.DeleteFunc(slices.Clone(s.replicas), gone)
-			l.Shards = append(l.Shards, l.gap(s, survivors, len(p.shards), after[i]))
+			gap := l.gap(s, survivors, len(p.shards))
+			serving, replicas = nil, replicas-1
+			if gap.Why == "" {
+				serving, gap.Why = p.succession(s, survivors, voters)
+			}
+			if gap.Why == "" && after[i] < 0 {
+				gap.Why = "no replica took over in the simulation"
+			} else if gap.Why == "" {
+				gap.By, gap.Millis = names(serving), after[i].Milliseconds()
+			}
+			l.Shards = append(l.Shards, gap)
 		}
+		for _, m := range serving {
+			l.note(m, replicas)
+		}
+	}
+	for _, m := range only(p.members, func(m *member) bool { return in(m) && m.isPrimary() && p.isMoving(m) }) {
+		l.Notes = append(l.Notes, "slots are open on "+m.Addr+": keys that have moved may not be served")
 	}
 	switch {
 	case l.Left < l.Needed:
 		l.Stopped = "all slots: the remaining primaries are not a majority"
-	case strict && !l.Served():
+	case strict && slices.ContainsFunc(l.Shards, func(g Gap) bool { return g.By == "" }):
 		l.Stopped = "all slots: cluster-require-full-coverage is yes"
+	case slices.Contains(p.owners[:], nil):
+		l.Notes = append(l.Notes, "some slots have no owner already")
 	}
 	return l, nil
+}
+
+// note adds what does not work on a node that is a primary with so many replicas after the loss.
+func (l *Loss) note(m *member, replicas int) {
+	if numberIn(m.option("min-replicas-to-write")) > float64(replicas) && m.option("min-replicas-max-lag") != "0" {
+		l.Notes = append(l.Notes, m.Addr+" then refuses writes: it has fewer replicas than min-replicas-to-write")
+	}
+	if !m.isPrimary() && m.isOverfull() {
+		l.Notes = append(l.Notes, m.Addr+" then evicts keys: it uses more than its maxmemory")
+	}
 }
 
 // placeNamed returns a condition for the nodes in a place, written as for Lose, and their addresses.
@@ -105,9 +135,9 @@ func (p *clusterView) placeNamed(of string) (in func(*member) bool, nodes []stri
 	return in, nodes, nil
 }
 
-// gap describes a shard that loses its primary. survivors are its remaining replicas. after is how long the shard is
-// without a primary in the simulation; 0: unknown, negative: it does not recover.
-func (l *Loss) gap(s *shard, survivors []*member, shards int, after time.Duration) Gap {
+// gap describes a shard that loses its primary, with the reason if no election can take place. survivors are its
+// remaining replicas.
+func (l *Loss) gap(s *shard, survivors []*member, shards int) Gap {
 	gap := Gap{Primary: s.primary.Addr, Slots: s.primary.SlotCount()}
 	switch {
 	case len(s.replicas) == 0:
@@ -116,10 +146,6 @@ func (l *Loss) gap(s *shard, survivors []*member, shards int, after time.Duratio
 		gap.Why = "its replicas are lost too"
 	case l.Left < l.Needed:
 		gap.Why = fmt.Sprintf("%d of %d primaries are left, but a failover needs %d", l.Left, shards, l.Needed)
-	case after < 0:
-		gap.Why = "no replica took over in the simulation"
-	default:
-		gap.By, gap.Millis = names(survivors), after.Milliseconds()
 	}
 	return gap
 }
@@ -154,10 +180,13 @@ func (l *Loss) text() string {
 				count(g.Slots, "slot"), g.Primary, g.By)
 		}
 	}
+	for _, note := range l.Notes {
+		fmt.Fprintf(&b, "  %s\n", printable(note))
+	}
 	switch {
 	case l.Stopped != "":
 		fmt.Fprintf(&b, "  the cluster then stops serving %s\n", l.Stopped)
-	case len(l.Shards) == 0:
+	case len(l.Shards) == 0 && len(l.Notes) == 0:
 		b.WriteString("  all slots are served throughout\n")
 	}
 	return b.String()

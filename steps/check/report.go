@@ -70,12 +70,16 @@ func Check(ctx context.Context, addrs []string, limit time.Duration, o Options) 
 			return nil, context.Cause(ctx)
 		case <-time.After(pause):
 		}
-		if facts, err = collect(ctx, addrs, limit, facts); err != nil {
-			return nil, err
+		before := facts
+		if facts, err = collect(ctx, addrs, limit, before); err != nil {
+			// a load balancer may have chosen a node that is down
+			if facts, _ = collect(ctx, before.reached(), limit, before); facts == nil {
+				return nil, err
+			}
 		}
 		again := Judge(facts, o)
 		again.Findings = slices.DeleteFunc(again.Findings, func(f Finding) bool {
-			return f.isTransient() &&
+			return f.isTransient() && facts.overlaps(before) &&
 				!slices.ContainsFunc(r.Findings, func(before Finding) bool { return before.confirms(&f) })
 		})
 		r = again
@@ -215,6 +219,9 @@ func (r *Report) summary() string {
 
 // headline counts the findings by severity.
 func (r *Report) headline() string {
+	if len(r.Findings) == 0 && !r.Healthy() {
+		return "no findings, but the cluster would not recover from this loss"
+	}
 	if len(r.Findings) == 0 {
 		return "healthy: no findings"
 	}

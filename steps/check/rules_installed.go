@@ -39,7 +39,7 @@ func commandsDiffer(p *clusterView) []Finding {
 	if len(d.texts) == 0 {
 		d = differences(running, "command", func(i installed) map[string]string { return i.commands })
 	}
-	return d.finding("give all nodes the same loadmodule and rename-command lines, and restart them one by one")
+	return d.finding("give all nodes the same loadmodule and rename-command lines, and restart them" + restartStake)
 }
 
 // difference is what some nodes lack, or have in another form than most.

@@ -96,6 +96,14 @@ func memoryUnlimited(p *clusterView) (found []Finding) {
 }
 
 func clientsFull(p *clusterView) []Finding {
+	if closed := only(unexplained(p.members), func(m *member) bool { return m.isSilent(full) }); len(closed) > 0 {
+		return []Finding{silenceFinding(closed, full)}
+	}
+	return p.nearlyFull()
+}
+
+// nearlyFull finds nodes that still accept a few clients.
+func (p *clusterView) nearlyFull() []Finding {
 	var full []*member
 	most, limit := 0.0, 0.0
 	for _, m := range p.running() {
@@ -184,7 +192,9 @@ func (p *clusterView) unevenAt() float64 {
 }
 
 func noSlots(p *clusterView) []Finding {
-	idle := only(unexplained(p.primaries()), func(m *member) bool { return m.SlotCount() == 0 })
+	idle := only(unexplained(p.primaries()), func(m *member) bool {
+		return m.SlotCount() == 0 && m.keys() == 0 && !p.isMoving(m) && p.replicaStake(m) == ""
+	})
 	if len(idle) == 0 || len(p.shards) == 0 {
 		return nil
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // nodeRules are about nodes that are down, or that others cannot reach.
@@ -18,7 +17,7 @@ func nodeRules() []rule {
 			slotsDown},
 		{"node-ghost", true, "It stays in the lists of nodes for good, and some clients try to connect to it.",
 			nodeGhost},
-		{"node-unreachable", true, "Clients are redirected to the address that a node announces, and cannot connect.",
+		{"node-unreachable", true, "Clients are redirected to the address that a node announces, and get no service.",
 			nodeUnreachable},
 		{"node-failed", true, "The cluster treats it as down: it neither serves slots nor takes over.", nodeFailed},
 		{"node-suspected", true,
@@ -56,7 +55,7 @@ func nodeLoading(p *clusterView) []Finding {
 
 // hasMoved reports whether another node looks for a node at an address where it is not.
 func (p *clusterView) hasMoved(m *member) bool {
-	return slices.ContainsFunc(p.running(), func(other *member) bool {
+	return !m.facts.balanced && slices.ContainsFunc(p.running(), func(other *member) bool {
 		line := other.lineOf(m)
 		if line == nil || !isLost(*line) {
 			return false
@@ -70,7 +69,7 @@ func (p *clusterView) hasMoved(m *member) bool {
 
 // currentIP returns the address at which others can meet a node. Its own line may still have the one of its last run.
 func (m *member) currentIP() string {
-	if m.facts.ip == "" || isLoopback(m.facts.ip) && !isLoopback(m.Host) {
+	if m.facts.ip == "" || m.facts.balanced || isLoopback(m.facts.ip) && !isLoopback(m.Host) {
 		return m.Host
 	}
 	return cmp.Or(m.option("cluster-announce-ip"), m.facts.ip)
@@ -95,13 +94,12 @@ func addressesChanged(p *clusterView) []Finding {
 	if silent := len(p.members) - len(running); silent > 0 {
 		f.Sure = fmt.Sprintf("%s missing: give this check all addresses, separated by commas", isOrAre(silent, "node"))
 	}
-	if len(p.contests()) > 0 {
-		f.How = "CLUSTER MEET joins them again, but " + contestedStake
+	if p.reunionStake() != "" {
+		f.How = p.reconnect("CLUSTER MEET joins them again")
 		return []Finding{f}
 	}
-	if endangered := p.endangered(); len(endangered) > 0 {
-		f.How = "CLUSTER MEET joins them again, but " + lastCopyStake(endangered[0])
-		return []Finding{f}
+	if slices.ContainsFunc(running, (*member).isCutOff) {
+		f.How += "; replicas then replace their data with that of their primaries"
 	}
 	dropped := func(by, m *member) bool { return by.lineOf(m) != nil && by.lineOf(m).HasFlag("noaddr") }
 	for i, from := range running {
@@ -135,8 +133,10 @@ func slotsDown(p *clusterView) (found []Finding) {
 			How: "if they are down, restart them with their files. If they have restarted at new addresses, they " +
 				"need CLUSTER MEET: give this check all addresses, separated by commas, and it prints the commands",
 		}
-		if left := p.running()[0]; p.hasLastCopy(left) {
-			f.How += ". " + p.rescue(left)
+		if left := p.running()[0]; p.hasLastCopy(left) && p.shardOf(p.actingFor(left)) != nil {
+			f.How += ". As for " + p.addrOf(left.PrimaryID) + ": " + p.rescue(p.shardOf(p.actingFor(left)))
+		} else {
+			f.How += ". Copy the files of replicas first: they discard their keys if their primary returns without them"
 		}
 		return []Finding{f}
 	}
@@ -148,76 +148,26 @@ func slotsDown(p *clusterView) (found []Finding) {
 		f := Finding{
 			Severity: Problem, Nodes: addrs(m), key: m.ID, explains: idsOf(m), stops: true,
 			What: fmt.Sprintf("%s of %s are down because it does not answer", count(m.SlotCount(), "slot"), m.Addr),
-			How:  "restart it with its existing files: no replica has its keys",
+			Sure: p.election(s), How: p.rescue(s),
 		}
+		f.What += p.condition(m)
 		if m.isGhost() {
 			f.What = fmt.Sprintf("%s of node %s are down: another node has its address", count(m.SlotCount(), "slot"),
 				m.ID)
-		}
-		if filled := only(s.replicas, func(r *member) bool { return r.keys() > 0 }); len(filled) > 0 {
-			best := slices.MaxFunc(filled, func(a, b *member) int {
-				return cmp.Compare(a.number("slave_repl_offset"), b.number("slave_repl_offset"))
-			})
-			f.Sure, f.How = p.election(filled), p.rescue(best)
-		} else if silent := only(s.replicas, func(r *member) bool { return !r.answers() }); len(silent) > 0 {
-			f.How = "restart it with its existing files. If these lack its keys, bring " + names(silent) +
-				" back and fail over first: a primary that returns empty makes its replicas discard their keys"
 		}
 		found = append(found, f)
 	}
 	return found
 }
 
-// voters counts the primaries with slots that can vote, or can once they have loaded their data.
-func (p *clusterView) voters() (n int) {
-	for _, s := range p.shards {
-		if m := s.primary; p.working(m) || m.facts != nil && m.facts.Loading {
-			n++
-		}
+// condition says what else is known of a node that is down, as the end of a sentence.
+func (p *clusterView) condition(m *member) string {
+	if m.showsLife() {
+		state, _ := m.facts.silence.explain()
+		return "; it is " + state
 	}
-	return n
-}
-
-// election says whether one of these replicas of a primary that is down takes over by itself.
-func (p *clusterView) election(replicas []*member) string {
-	switch {
-	case p.voters() < p.quorum():
-		return fmt.Sprintf("no replica can be elected: that takes the votes of %d primaries, and only %d of %d are up",
-			p.quorum(), p.voters(), len(p.shards))
-	case !slices.ContainsFunc(replicas, (*member).mayStand):
-		return "no replica with its keys takes over by itself, because of cluster-replica-no-failover or " +
-			"cluster-replica-validity-factor"
-	}
-	return "an eligible replica takes over within about two node timeouts, which resolves this"
-}
-
-// mayStand reports whether a replica starts an election by itself, as far as its options are known.
-func (m *member) mayStand() bool {
-	if m.HasFlag("nofailover") {
-		return false
-	}
-	factor, timeout := numberIn(m.option("cluster-replica-validity-factor")), numberIn(m.option("cluster-node-timeout"))
-	down := m.number("master_link_down_since_seconds") // -1: it has had no link since its start
-	return factor == 0 || down >= 0 && down <= numberIn(m.option("repl-ping-replica-period"))+(factor+1)*timeout/1000
-}
-
-// rescue says how a replica's keys are served again while its primary is down.
-func (p *clusterView) rescue(replica *member) string {
-	how := fmt.Sprintf("on %s keeps that replica's %s, and gives up the writes that it has not received%s",
-		replica.Addr, count(int(replica.keys()), "key"), replica.cutOffFor())
-	const restart = ". Restart the primary instead only if its files have its keys: one that returns empty makes its " +
-		"replicas discard theirs"
-	if p.voters() < p.quorum() {
-		return "CLUSTER FAILOVER TAKEOVER " + how + ". It needs no votes, so first make sure that the primaries are " +
-			"down and not only cut off" + restart
-	}
-	return "CLUSTER FAILOVER FORCE " + how + restart
-}
-
-// cutOffFor says how long a replica has been without its primary, as the end of a sentence.
-func (m *member) cutOffFor() string {
-	if seconds := m.number("master_link_down_since_seconds"); seconds > 0 {
-		return fmt.Sprintf("; its link has been down for %v", time.Duration(seconds)*time.Second)
+	if len(m.failing) == 0 && p.hasCrashed(m) {
+		return "; the other nodes have lost their links to it too, as after a crash"
 	}
 	return ""
 }
@@ -227,7 +177,7 @@ func nodeGhost(p *clusterView) (found []Finding) {
 		f := Finding{
 			Severity: Risk, Nodes: addrs(m), key: m.ID, explains: idsOf(m),
 			What: fmt.Sprintf("node %s is still listed, but another node has taken its address", m.ID),
-			How:  "make all nodes forget it, within one minute",
+			How:  "make all nodes forget it, within one minute; if its files still exist, keep a copy",
 		}
 		if f.Do = p.forget(m); f.Do == nil {
 			f.How = "it may have the only copy of some keys, or still has replicas: resolve that before CLUSTER FORGET"
@@ -252,21 +202,44 @@ func (p *clusterView) forget(m *member) []string {
 		"CLUSTER", "FORGET", m.ID)
 }
 
-func nodeUnreachable(p *clusterView) []Finding {
-	silent := only(unexplained(p.members), func(m *member) bool {
-		return m.facts != nil && m.facts.Trouble != "" && len(m.failing) == 0 && len(m.suspecting) == 0
+// nodeUnreachable reports the nodes that only clients have trouble with, in one finding for each reason.
+func nodeUnreachable(p *clusterView) (found []Finding) {
+	trusted := only(unexplained(p.members), func(m *member) bool {
+		return m.facts != nil && len(m.failing) == 0 && len(m.suspecting) == 0 && !p.hasCrashed(m)
 	})
-	if len(silent) == 0 {
-		return nil
+	for _, kind := range []silence{absent, blocked, busy, full, locked} {
+		silent := only(trusted, func(m *member) bool { return m.isSilent(kind) || kind == absent && m.facts.detour != "" })
+		if len(silent) == 0 || kind == full && !slices.Contains(p.options.Accept, "clients-full") {
+			continue
+		}
+		f := silenceFinding(silent, kind)
+		if kind == absent {
+			f.What = fmt.Sprintf("%s cannot be reached from here, although %s no failure: %s", names(silent),
+				othersSee(p), silent[0].trouble())
+			f.Sure = "clients may be unaffected if they use another network than this machine; a host that has " +
+				"just failed looks the same until the node timeout has passed"
+			f.How = "if it runs, set cluster-announce-ip and cluster-announce-port to an address that clients can reach"
+		}
+		found = append(found, f)
 	}
-	reason, _, _ := strings.Cut(silent[0].facts.Trouble, "\n")
-	return []Finding{{
-		Severity: Problem, Nodes: addrs(silent...), key: silent[0].ID, explains: idsOf(silent...),
-		What: fmt.Sprintf("%s cannot be reached from here, although %s no failure: %s", names(silent),
-			othersSee(p), reason),
-		Sure: "clients may be unaffected if they use another network than this machine",
-		How:  "if it runs, set cluster-announce-ip and cluster-announce-port to an address that clients can reach",
-	}}
+	return found
+}
+
+// silenceFinding describes nodes that do not answer for the same reason.
+func silenceFinding(silent []*member, kind silence) Finding {
+	state, how := kind.explain()
+	verb := " is "
+	if len(silent) > 1 {
+		verb = " are "
+	}
+	return Finding{Severity: Problem, Nodes: addrs(silent...), key: silent[0].ID, explains: idsOf(silent...),
+		What: names(silent) + verb + state + ": " + silent[0].trouble(), How: how}
+}
+
+// trouble returns the first line of the error at a node's announced address.
+func (m *member) trouble() string {
+	line, _, _ := strings.Cut(cmp.Or(m.facts.Trouble, m.facts.detour), "\n")
+	return line
 }
 
 func othersSee(p *clusterView) string {
@@ -278,27 +251,47 @@ func othersSee(p *clusterView) string {
 
 func nodeFailed(p *clusterView) (found []Finding) {
 	for _, m := range unexplained(p.members) {
-		if len(m.failing) == 0 || !m.answers() && p.shardOf(m) != nil { // slotsDown reports these
+		if len(m.failing) == 0 && !p.hasCrashed(m) || !m.answers() && p.shardOf(m) != nil { // slotsDown reports these
 			continue
 		}
 		f := Finding{Severity: Problem, Nodes: addrs(m), key: m.ID, explains: idsOf(m), stops: p.shardOf(m) != nil}
 		if m.answers() {
 			f.What = fmt.Sprintf("%s is marked as failed by %s, but answers this check", m.Addr, names(m.failing))
 			f.Sure = "possible causes: a network partition, a closed bus port, or a recent restart"
-			f.How = fmt.Sprintf("make sure that %s can reach port %d of %s", m.failing[0].Addr, m.BusPort, m.Host)
+			f.How = p.reconnect(
+				fmt.Sprintf("make sure that %s can reach port %d of %s", m.failing[0].Addr, m.BusPort, m.Host))
 		} else {
 			f.Severity, f.What = Risk, m.Addr+" is down; it had no slots"
 			if s := p.shardOf(p.byID[m.PrimaryID]); s != nil && len(p.workingReplicas(s)) == 0 {
 				f.What += ", but " + s.primary.Addr + " has no other working replica"
 			}
-			f.How = "restart it with its existing files"
-			if f.Do = p.forget(m); f.Do != nil {
-				f.How += " or, if it will not return, make all nodes forget it within one minute"
-			}
+			f.What += p.condition(m)
+			f.How, f.Do = p.revival(m)
 		}
 		found = append(found, f)
 	}
 	return found
+}
+
+// revival says what to do about a node without slots that is down.
+func (p *clusterView) revival(m *member) (how string, commands []string) {
+	if m.showsLife() {
+		_, how = m.facts.silence.explain()
+		return how, nil
+	}
+	if p.filesMatter(m) {
+		how = "copy its files, then restart it with them: they may have the only copy of some keys, which it may " +
+			"discard when it returns. If it will not return, clusterspec ctl remove says what is at stake"
+		if last := only(p.running(), func(r *member) bool { return r.PrimaryID == m.ID && r.keys() > 0 }); len(last) > 0 {
+			how += ". Before either, save the keys of " + names(last) + " with BGSAVE and copy the file"
+		}
+		return how, nil
+	}
+	how = "restart it with its existing files, whose data it replaces with that of its primary"
+	if commands = p.forget(m); commands != nil {
+		how += "; or, if it will not return, make all nodes forget it within one minute"
+	}
+	return how, commands
 }
 
 func nodeSuspected(p *clusterView) (found []Finding) {
@@ -310,9 +303,9 @@ func nodeSuspected(p *clusterView) (found []Finding) {
 		}
 		found = append(found, Finding{
 			Severity: Risk, Nodes: addrs(m), key: m.ID, explains: idsOf(m),
-			What: fmt.Sprintf("%s does not answer %s", m.Addr, names(suspecting)),
+			What: fmt.Sprintf("%s does not answer %s", m.Addr, names(suspecting)) + p.condition(m),
 			Sure: "the node timeout has passed, but no majority of the primaries has confirmed the failure yet",
-			How:  "look for a closed bus port, swapping, slow commands or network saturation on that host",
+			How:  p.reconnect("look for a closed bus port, swapping, slow commands or network saturation on that host"),
 		})
 	}
 	return found

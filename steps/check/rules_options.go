@@ -41,7 +41,7 @@ func versionsDiffer(p *clusterView) []Finding {
 		parts = append(parts, fmt.Sprintf("%s on %s", v, names(byVersion[v])))
 	}
 	return []Finding{{Severity: Risk, What: "the nodes have different versions: " + strings.Join(parts, ", "),
-		Sure: "this is normal during an upgrade", How: "finish the upgrade"}}
+		Sure: "this is normal during an upgrade", How: "finish the upgrade" + restartStake}}
 }
 
 // version returns the server's name and version: "redis 7.0.15", "valkey 9.1.0".
@@ -128,10 +128,18 @@ func optionsDiffer(p *clusterView) []Finding {
 		parts = append(parts, count(more, "more option"))
 	}
 	slices.Sort(outliers)
+	stake := ""
+	if slices.Contains(differ, "appendonly") {
+		stake = appendOnlyStake
+	}
+	if slices.Contains(differ, "cluster-replica-no-failover") ||
+		slices.Contains(differ, "cluster-replica-validity-factor") {
+		stake += ". Do not allow elections on a replica without a link: it may lack the keys of its shard"
+	}
 	return []Finding{{
 		Severity: Risk, Nodes: slices.Compact(outliers), What: strings.Join(parts, "; "),
 		How: "decide which value is right, and set it with CONFIG SET and in the configuration files; a lower " +
-			"maxmemory or another maxmemory-policy can evict keys",
+			"maxmemory or another maxmemory-policy can evict keys" + stake,
 	}}
 }
 

@@ -72,8 +72,9 @@ func (p *clusterView) together(place func(*member) string, what string, skip boo
 		Severity: Risk, Nodes: addrs(all...), What: fmt.Sprintf(
 			"%s entirely in one %s: %s", isOrAre(len(where), "shard"), what,
 			strings.Join(where[:min(3, len(where))], "; ")),
-		How: "add a replica in another " + what + ", or swap replicas of two shards with CLUSTER REPLICATE; " +
-			"a replica discards its data then, so its primary has the only copy until the other is synchronized",
+		How: "add a replica in another " + what + ", or swap replicas of two shards with clusterspec ctl replicate; " +
+			"a replica discards its data then, so its primary has the only copy until the other is synchronized" +
+			switchStake,
 	}}
 }
 
@@ -106,7 +107,14 @@ func (p *clusterView) majority(place func(*member) string, what string, skip boo
 				How: "spread the primaries over at least three " + what + "s",
 			}
 			for _, r := range p.successors(place, here, in) {
-				f.How, f.Do = "fail over to replicas elsewhere", append(f.Do, p.cli(r, "CLUSTER", "FAILOVER"))
+				f.How, f.Do = "fail over to replicas elsewhere", append(f.Do, p.ctl("failover", r.ID))
+			}
+			for _, m := range only(in[here], (*member).answers) {
+				for _, r := range only(p.shardOf(m).replicas, (*member).answers) {
+					if lacks := r.shortcomings(m); len(lacks) > 0 {
+						f.How += "; do not fail over to " + r.Addr + " while it has " + list(lacks)
+					}
+				}
 			}
 			found = append(found, f)
 		}
@@ -123,10 +131,11 @@ func (p *clusterView) successors(place func(*member) string, crowded string, in 
 	}
 	for _, s := range p.shards {
 		i := slices.IndexFunc(s.replicas, func(r *member) bool {
-			return r.follows() && place(r) != "" && primaries[place(r)] < most
+			return r.follows() && place(r) != "" && primaries[place(r)] < most && s.primary.answers() &&
+				len(r.shortcomings(s.primary)) == 0
 		})
 		// a failover would lose the state of open slots
-		if i >= 0 && place(s.primary) == crowded && primaries[crowded] > most && len(s.primary.Open) == 0 {
+		if i >= 0 && place(s.primary) == crowded && primaries[crowded] > most && !p.isMoving(s.primary) {
 			all = append(all, s.replicas[i])
 			primaries[crowded]--
 			primaries[place(s.replicas[i])]++

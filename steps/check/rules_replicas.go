@@ -76,11 +76,16 @@ func noReplica(p *clusterView) []Finding {
 			f.How += ", and the primaries that have neither slots nor keys: " + names(recruits)
 		}
 		for _, m := range alone {
-			f.Do = append(f.Do, p.cli(takeFor(m, &spare), "CLUSTER", "REPLICATE", m.ID))
+			f.Do = append(f.Do, p.ctl("replicate", takeFor(m, &spare).ID, "--of", m.ID))
 		}
+		f.How += switchStake
 	}
 	return []Finding{f}
 }
+
+// switchStake is a further sentence about a replica that changes shards.
+const switchStake = ". If its new primary fails before it has synchronized, a replica may be elected without the " +
+	"shard's keys; cluster-replica-no-failover prevents that meanwhile"
 
 // takeFor takes a node out of a list for a primary, on another host if there is one.
 func takeFor(primary *member, nodes *[]*member) *member {
@@ -157,6 +162,8 @@ func fullCoverage(p *clusterView) []Finding {
 	}}
 }
 
+const linkHelp = "check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit"
+
 func replicaCutOff(p *clusterView) (found []Finding) {
 	for _, m := range unexplained(p.running()) {
 		primary := p.byID[m.PrimaryID]
@@ -169,9 +176,12 @@ func replicaCutOff(p *clusterView) (found []Finding) {
 				"%s is in a full synchronization with its primary, %s", m.Addr, p.addrOf(m.PrimaryID)),
 				"this ends when the synchronization completes"
 		}
-		how := "check its log for a wrong password (masterauth, masteruser), a closed port or a buffer limit"
+		how := linkHelp
 		if slices.Contains(p.endangered(), m) {
-			how = lastCopyStake(m) + ". Then " + how
+			how = p.lastCopyStake(m) + ". Then " + how
+		} else if m.keys() > 0 && (primary == nil || !primary.continues(m)) {
+			how += fmt.Sprintf(". It discards its %s when it connects: if the primary may have lost data, first save "+
+				"them with BGSAVE and copy the file", count(int(m.keys()), "key"))
 		}
 		found = append(found,
 			Finding{Severity: Problem, Nodes: addrs(m), key: m.ID, What: what, Sure: sure, How: how})
@@ -325,6 +335,10 @@ func replicaLimit(option string) float64 {
 	return 0
 }
 
+// appendOnlyStake is a further sentence about turning on the append-only file.
+const appendOnlyStake = ". Put appendonly yes into a configuration file only after the node has written its first " +
+	"append-only file (aof_rewrite_in_progress and aof_rewrite_scheduled are 0): without one it starts empty"
+
 func noPersistence(p *clusterView) []Finding {
 	var bare []*member
 	supervised := false
@@ -350,7 +364,7 @@ func noPersistence(p *clusterView) []Finding {
 			"persistence is off on %s: save is empty and appendonly is no", names(bare)),
 		Sure: "this only matters if the node is restarted automatically, which this check cannot see",
 		How: "delay restarts of a primary until a replica has taken over, or turn on the append-only file" +
-			inFilesToo,
+			appendOnlyStake,
 		Do: p.configure(only(p.running(), func(m *member) bool { return m.option("appendonly") == "no" }),
 			"appendonly", "yes"),
 	}
@@ -380,7 +394,7 @@ func saveFailed(p *clusterView) (found []Finding) {
 			found = append(found, Finding{
 				Severity: Problem, Nodes: addrs(m), key: m.ID, What: list(failed) + " of " + m.Addr + " failed",
 				How: "do not restart it; check its log, and the free space and permissions of " +
-					cmp.Or(m.option("dir"), "its folder") + ", then let it save again",
+					cmp.Or(m.option("dir"), "its folder") + ", then let it save again, which replaces its files",
 				Do: commands,
 			})
 		}

@@ -34,7 +34,8 @@ func busLinkDown(p *clusterView) (found []Finding) {
 			found = append(found, Finding{
 				Severity: Risk, Nodes: addrs(cut...), key: m.ID, explains: idsOf(m),
 				What: fmt.Sprintf("%s%s no link to %s", names(cut), has(len(cut)), m.Addr),
-				How:  fmt.Sprintf("make sure that %s can reach port %d of %s", cut[0].Host, m.BusPort, m.Host),
+				How: p.reconnect(
+					fmt.Sprintf("make sure that %s can reach port %d of %s", cut[0].Host, m.BusPort, m.Host)),
 			})
 		}
 	}
@@ -77,6 +78,11 @@ func (p *clusterView) membersDisputed(running []*member) []Finding {
 	}
 	if !p.mayClaim() {
 		f.How, f.Do = "CLUSTER MEET introduces them, but "+contestedStake, nil
+	} else if p.reunionStake() != "" {
+		f.How, f.Do = p.reconnect("CLUSTER MEET introduces them"), nil
+	} else if orphans := only(unaware, p.hasLastCopy); len(orphans) > 0 {
+		f.How, f.Do = "CLUSTER MEET introduces them, but "+names(orphans)+" may then discard the last copy of some "+
+			"keys: first save them with BGSAVE and copy the file", nil
 	}
 	return []Finding{f}
 }
@@ -99,7 +105,7 @@ func (p *clusterView) rolesDisputed(running []*member) []Finding {
 		Severity: Problem, key: "roles", Nodes: addrs(odd...),
 		What: fmt.Sprintf("%s%s the wrong role or primary for %s", names(odd), has(len(odd)), names(about)),
 		Sure: "this is normal for a moment after a failover",
-		How:  "make sure that they can reach each other's bus ports",
+		How:  p.reconnect("make sure that they can reach each other's bus ports"),
 	}}
 }
 
@@ -138,7 +144,7 @@ func (p *clusterView) slotsDisputed(running []*member) []Finding {
 		What: fmt.Sprintf("the nodes do not agree on %s (%s): %s", count(len(slots), "slot"), slotList(slots), example),
 		Sure: "this is normal for a moment while slots move",
 		How: "make sure that they can reach each other's bus ports. Send CLUSTER SETSLOT NODE only to the node " +
-			"that is wrong: a primary deletes its keys in a slot that it loses",
+			"that is wrong: a primary deletes its keys in a slot that it loses, and all keys with its last slot",
 	}}
 }
 

@@ -36,7 +36,8 @@ type contest struct {
 
 // contestedStake says why there is no command for nodes that claim the same slots.
 const contestedStake = "as soon as two primaries with the same slot reach each other, the one with the lower config " +
-	"epoch deletes its keys in that slot. Save both with BGSAVE and copy the files first, to merge the keys yourself"
+	"epoch deletes its keys in that slot, and all keys if it is its last. Save both with BGSAVE and copy the " +
+	"files first, to merge the keys yourself"
 
 func (p *clusterView) contests() (all []contest) {
 	var claims [wire.Slots]*member
@@ -123,8 +124,11 @@ func slotsUnserved(p *clusterView) []Finding {
 	}
 	if keepers := p.keepers(); len(keepers) > 0 {
 		f.How = "do not assign them yet: the last copy of their keys may be on " + names(keepers) + ", and a replica " +
-			"discards its keys when it follows a new owner. Save them with BGSAVE and copy the file, or make that " +
-			"replica a primary with CLUSTER FAILOVER TAKEOVER, and check again"
+			"discards its keys when it follows a new owner. Save them with BGSAVE and copy the file"
+		if !slices.ContainsFunc(keepers, func(m *member) bool { return p.shardOf(p.actingFor(m)) != nil }) {
+			f.How += ", or make that replica a primary with CLUSTER FAILOVER TAKEOVER, and check again; its primary " +
+				"may then discard its own keys"
+		}
 		return []Finding{f}
 	}
 	heirs := p.heirs(unserved)
@@ -324,6 +328,15 @@ func (p *clusterView) closing(o *opening) (how string, commands []string) {
 	if len(down) > 0 {
 		return "bring " + names(down) + " back first" + stake, nil
 	}
+	if first := p.replicaStake(append([]*member{o.owner}, o.targets...)...); first != "" {
+		return "leave the slots open for now: " + first, nil
+	}
+	if slices.Contains(o.migrating, o.owner) && p.migratesTo(o.owner, o.slots[0]) == nil {
+		return "find the target, which no node knows, and introduce it with CLUSTER MEET" + stake, nil
+	}
+	if first := p.moveStake(o.owner); first != "" && len(receivers) > 0 {
+		return "do not finish the migration yet: " + first, nil
+	}
 	if len(receivers) > 1 {
 		return "no command is safe, since " + names(receivers) + " may all have keys of these slots. " +
 			"Bring them to one node with MIGRATE" + stake, nil
@@ -398,6 +411,9 @@ func (p *clusterView) recovering(m *member, slots []int) (how string, commands [
 		if owner := p.owners[slot]; len(holders) > 1 || !owner.answers() || p.isOpen(slot) {
 			return fmt.Sprintf("do not restart it. No command is safe while slot %d is open, has keys on a "+
 				"third node, or its owner is down", slot), nil
+		}
+		if first := cmp.Or(p.replicaStake(p.owners[slot], m), p.moveStake(p.owners[slot])); first != "" {
+			return "do not restart it, and do not move these slots to it yet: " + first, nil
 		}
 		// this tells the controller that the keys are wanted; its --force would also accept evictions
 		commands = append(commands, p.cli(m, "CLUSTER", "SETSLOT", strconv.Itoa(slot), "IMPORTING", p.owners[slot].ID))

@@ -152,7 +152,7 @@ func (p *clusterView) assign() {
 
 // working reports whether a node works: it answers, or no other node suspects it.
 func (p *clusterView) working(m *member) bool {
-	isQuiet := len(m.failing) == 0 && len(m.suspecting) == 0 && !m.isGhost()
+	isQuiet := len(m.failing) == 0 && len(m.suspecting) == 0 && !m.isGhost() && !p.hasCrashed(m)
 	return m.answers() || isQuiet && (m.facts == nil || !m.facts.Loading)
 }
 
