@@ -122,7 +122,8 @@ func (t *Target) discover(ctx context.Context) ([]wire.NodeLine, error) {
 }
 
 // endpoints replaces the nodes' addresses by those in CLUSTER SLOTS, which clients use: these can be host names, or the
-// address that was asked. Nodes without slots keep theirs.
+// address that was asked. Nodes without slots keep theirs, and so do nodes that share an endpoint: that is a load
+// balancer, which may lead to any of them.
 func endpoints(ctx context.Context, lines []wire.NodeLine, seed string) []wire.NodeLine {
 	told := map[string]wire.SlotNode{}
 	if reply, err := target.Ask(ctx, seed, "CLUSTER", "SLOTS"); err == nil && !reply.IsError() {
@@ -134,6 +135,7 @@ func endpoints(ctx context.Context, lines []wire.NodeLine, seed string) []wire.N
 		}
 	}
 	asked, _, _ := net.SplitHostPort(seed)
+	byEndpoint := map[string][]*wire.NodeLine{}
 	for i := range lines {
 		line := &lines[i]
 		host, port := line.Host, line.Port
@@ -146,7 +148,16 @@ func endpoints(ctx context.Context, lines []wire.NodeLine, seed string) []wire.N
 			host = line.Hostname
 		}
 		if host != "" {
-			line.Addr = net.JoinHostPort(host, strconv.Itoa(port))
+			endpoint := net.JoinHostPort(host, strconv.Itoa(port))
+			byEndpoint[endpoint] = append(byEndpoint[endpoint], line)
+		}
+	}
+	for endpoint, sharing := range byEndpoint {
+		up := slices.DeleteFunc(sharing, func(line *wire.NodeLine) bool { return line.HasFlag("fail") })
+		for _, line := range up {
+			if len(up) == 1 || line.Host == "" {
+				line.Addr = endpoint
+			}
 		}
 	}
 	return lines

@@ -186,3 +186,23 @@ func awaitThree(t *testing.T, ctx context.Context, n target.Node) {
 		}
 	}
 }
+
+func TestSharedEndpointIsNoNode(t *testing.T) {
+	ctx, other := startOther(t, 1)
+	n := other.Nodes()[0]
+	ask(t, ctx, n, "CLUSTER", "ADDSLOTS", "0")
+	ask(t, ctx, n, "CONFIG", "SET", "cluster-preferred-endpoint-type", "unknown-endpoint")
+	id, err := target.Ask(ctx, n.Addr(), "CLUSTER", "MYID")
+	if err != nil {
+		t.Fatal(err)
+	}
+	line := func(host string) wire.NodeLine { return wire.NodeLine{ID: id.Text, Host: host, Addr: host + ":1"} }
+	if got := endpoints(ctx, []wire.NodeLine{line("127.0.0.2")}, n.Addr()); got[0].Addr != n.Addr() {
+		t.Errorf("a node with an endpoint of its own is at %s", got[0].Addr)
+	}
+	for _, got := range endpoints(ctx, []wire.NodeLine{line("127.0.0.2"), line("127.0.0.3")}, n.Addr()) {
+		if got.Addr != got.Host+":1" {
+			t.Errorf("the node on %s is at %s", got.Host, got.Addr)
+		}
+	}
+}
