@@ -19,6 +19,7 @@ type runner struct {
 	nodes     *nodes
 	lanes     chan struct{}
 	alone     chan struct{} // for work.Step.Alone
+	transfers transfers
 	defect    work.Defect
 
 	mu      sync.Mutex
@@ -121,11 +122,14 @@ func (a *agreement) intent(spec journal.Spec) rule.Intent {
 // follow carries out the steps of a course, and stops when this controller may no longer act.
 func (r *runner) follow(ctx context.Context, id string, course work.Course) {
 	for step := range course {
+		end := r.transfers.begin(ctx, step)
 		if ctx.Err() != nil || !r.mayAct() {
+			end()
 			return
 		}
 		begin := time.Now()
 		step.Err = r.do(ctx, id, step)
+		end()
 		step.Now = time.Now()
 		step.Took = step.Now.Sub(begin)
 		step.Operation = r.agreement.operation(id)

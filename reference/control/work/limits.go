@@ -113,7 +113,7 @@ func (w *worker) checkRoom(l *lane) error {
 }
 
 // admit returns the part of a batch that may be sent now, and the timeout for it. It only measures keys if they could
-// exceed a limit.
+// be big or exceed a limit.
 func (w *worker) admit(l *lane, batch []transfer) (admitted []transfer, timeout time.Duration, err error) {
 	if len(batch) == 0 {
 		return nil, 0, nil
@@ -128,7 +128,7 @@ func (w *worker) admit(l *lane, batch []transfer) (admitted []transfer, timeout 
 		return nil, 0, err
 	}
 	limited := l.maxMemory > 0 && !w.op.Force
-	if !limited && l.from.Stats.Memory < l.largest && timeFor(l.from.Stats.Memory) < migrateTimeout {
+	if !limited && l.from.Stats.Memory < min(l.largest, bigKeyBytes) {
 		return batch, migrateTimeout, nil
 	}
 	sizes, _, err := w.weigh(l.from, batch)
@@ -148,13 +148,16 @@ func (w *worker) admit(l *lane, batch []transfer) (admitted []transfer, timeout 
 				return nil, 0, &noRoom{node: l.to.Address, need: inTransit * bytes, free: l.free}
 			case total == 0, total+bytes <= batchBytes && (!limited || inTransit*(total+bytes) <= l.free):
 				fitting.keys, total = append(fitting.keys, key), total+bytes
+				if err := w.announceKey(l, bigKey{key, t.database, bytes}); err != nil {
+					return nil, 0, err
+				}
 			}
 		}
 		if len(fitting.keys) > 0 {
 			admitted = append(admitted, fitting)
 		}
 	}
-	return admitted, migrateTimeout + timeFor(total), nil
+	return admitted, timeoutFor(total), nil
 }
 
 // weigh returns the size of each key of transfers in one database. If the node does not tell, it says why, and all keys
@@ -191,6 +194,7 @@ type weight struct {
 	bytes     int64
 	heaviest  string // of the keys that were measured
 	most      int64  // its bytes
+	big       []bigKey
 	databases []int  // those with keys
 	denied    string // why no key could be measured
 }
@@ -233,6 +237,9 @@ func (w *worker) weighSlots(node *topology.Member, slots topology.Slots, sample 
 		for i, t := range batch {
 			for j, key := range t.keys {
 				found.bytes += sizes[i][j] * counts[i].Number / int64(len(t.keys))
+				if sizes[i][j] >= bigKeyBytes {
+					found.big = append(found.big, bigKey{key, database, sizes[i][j]})
+				}
 				if sizes[i][j] > found.most {
 					found.heaviest, found.most = key, sizes[i][j]
 				}

@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -71,7 +72,7 @@ func (e *examiner) keysOf(source, target *topology.Member, slots topology.Slots)
 		largest = bytesPerSecond // hardly any cluster has less than a second
 	}
 	var sample int64 // with one key of each slot, unless the sizes can matter
-	if target.Stats.MaxMemory > 0 || source.Stats.Memory > largest {
+	if target.Stats.MaxMemory > 0 || source.Stats.Memory > min(largest, bigKeyBytes) {
 		sample = sampledKeys
 	}
 	found, err := e.weighSlots(source, slots, sample)
@@ -87,6 +88,12 @@ func (e *examiner) keysOf(source, target *topology.Member, slots topology.Slots)
 	} else if found.most > largest {
 		e.risk("large-key", "the key %.80q on %s has %s: moving it could block both nodes for longer than the node "+
 			"timeout", found.heaviest, source.Address, size(found.most))
+	}
+	slices.SortStableFunc(found.big, func(a, b bigKey) int { return cmp.Compare(b.bytes, a.bytes) })
+	for _, key := range found.big {
+		if warning := key.warning(source, target, e.found.Unchecked); warning != "" {
+			e.warn("%s", warning)
+		}
 	}
 	e.readable(source, target)
 	for _, database := range found.databases {

@@ -40,6 +40,10 @@ type Step struct {
 	Apart   int
 	Timeout time.Duration // for each pipeline
 	Before  time.Time     // unless zero: fail instead of sending them after this time
+	// Target is the id of the node to which they MIGRATE keys. They wait while Target sends keys or Node receives some
+	// and, with IsLong, for all other keys of both. Took does not include that.
+	Target string
+	IsLong bool
 
 	Seen      *topology.Cluster
 	Replies   []Reply

@@ -109,17 +109,13 @@ const (
 // Once the target owns the slot, its copy may be newer, and a user has to decide.
 func (w *worker) moveKey(l *lane, of transfer, key string) (outcome, error) {
 	of.keys = []string{key}
-	timeout := migrateTimeout
-	if strings.Contains(w.op.LastError, notThere) {
-		sizes, _, err := w.weigh(l.from, []transfer{of})
-		if err != nil {
-			return stayed, err
-		}
-		timeout = singleKeyTimeout + timeFor(sizes[0][0])
+	timeout, err := w.prepareKey(l, of)
+	if err != nil {
+		return stayed, err
 	}
 	for result, options := moved, []string(nil); ; result, options = replaced, []string{"REPLACE"} {
-		step := &Step{Database: of.database, Timeout: commandTimeout + timeout,
-			Commands: [][]string{migration(l.to, of, timeout, options...)}}
+		step := l.migrateStep(of.database, timeout)
+		step.Commands = [][]string{migration(l.to, of, timeout, options...)}
 		replies, err := w.askBy(l.from.ID, l.from.Address, step)
 		if err != nil {
 			return stayed, err
@@ -142,6 +138,23 @@ func (w *worker) moveKey(l *lane, of transfer, key string) (outcome, error) {
 		l.setAside(&stuckKey{slot: of.slot, key: key, node: l.to.Address, reply: refused.reply})
 		return stayed, nil
 	}
+}
+
+// prepareKey returns the timeout for another try of a single key, and warns if that is big.
+func (w *worker) prepareKey(l *lane, of transfer) (time.Duration, error) {
+	keepsFailing := strings.Contains(w.op.LastError, notThere)
+	if !keepsFailing && timeoutFor(l.from.Stats.Memory) == migrateTimeout {
+		return migrateTimeout, nil
+	}
+	sizes, _, err := w.weigh(l.from, []transfer{of})
+	if err != nil {
+		return 0, err
+	}
+	timeout := timeoutFor(sizes[0][0])
+	if keepsFailing {
+		timeout += singleKeyTimeout - migrateTimeout
+	}
+	return timeout, w.announceKey(l, bigKey{of.keys[0], of.database, sizes[0][0]})
 }
 
 // moveDuplicates moves keys of which the target has some already, and names those.
