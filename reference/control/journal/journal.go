@@ -94,6 +94,9 @@ func (j *Journal) apply(index uint64, entry Entry) (*Operation, error) {
 		j.Plans = append(j.Plans, entry.Plan)
 		j.Plans = j.Plans[max(0, len(j.Plans)-keepPlans):]
 		return nil, nil
+	case entry.Incident != nil:
+		j.makeRoomForIncident()
+		return nil, nil
 	case entry.Controller != nil:
 		return nil, j.updateController(*entry.Controller)
 	}

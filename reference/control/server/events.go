@@ -20,8 +20,9 @@ type Event struct {
 	Index     uint64    `json:"index"`
 	Time      time.Time `json:"time"`
 	By        string    `json:"by,omitempty" doc:"Who requested it, and from where; empty for the controller itself"`
-	What      string    `json:"what" enum:"accepted,asked,moved,held,restarted,configured,trouble,ended,planned,controller"`
+	What      string    `json:"what" enum:"accepted,asked,moved,held,restarted,configured,trouble,ended,planned,controller,warning,node-silent,node-failed,node-returned,node-restarted,node-promoted,node-follows,node-flapping"`
 	Operation string    `json:"operation,omitempty"`
+	Node      string    `json:"node,omitempty" doc:"Id of the node, in the events that begin with node-"`
 	Detail    string    `json:"detail,omitempty"`
 }
 
@@ -64,6 +65,8 @@ func eventOf(event journal.Event, op *journal.Operation) Event {
 		if entry.End.Error != "" {
 			view.Detail += ": " + entry.End.Error
 		}
+	case entry.Incident != nil:
+		view.What, view.Node, view.Detail = entry.Incident.What, entry.Incident.Node, entry.Incident.Detail
 	case entry.Plan != nil:
 		view.What, view.Detail = "planned", entry.Plan.ID
 	case entry.Controller != nil:

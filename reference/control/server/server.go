@@ -191,12 +191,13 @@ func (c *Config) publicAddress() string {
 
 // observe queries the cluster periodically, and less often the longer that takes.
 func (c *Controller) observe(ctx context.Context) {
-	failure := ""
+	failure, incidents := "", recorder{agreement: c.agreement, told: chronicle{}}
 	for {
 		seen, err := c.nodes.queryAll(ctx)
 		if ctx.Err() != nil {
 			return
 		}
+		incidents.record(ctx, seen)
 		now := ""
 		if err != nil {
 			now = err.Error()
