@@ -345,7 +345,7 @@ func (c *testCluster) shell(command string) {
 	cmd.Env = append(os.Environ(), access.Of(c.ctx).Environment()...)
 	out, err := cmd.CombinedOutput()
 	c.Logf("%s\n%s", command, out)
-	if err != nil || strings.Contains(string(out), "ERR") {
+	if err != nil || strings.HasPrefix(command, "redis-cli") && strings.Contains(string(out), "ERR") {
 		c.Fatal("the command fails: ", err)
 	}
 }

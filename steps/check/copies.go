@@ -40,7 +40,8 @@ func (p *clusterView) origin(r *member, field string) *member {
 	history := r.info("master_replid")
 	for _, m := range p.running() {
 		primary := p.actingFor(m)
-		if history != "" && m.info(field) == history && !m.isCutOff() && primary != nil && primary.ID != r.PrimaryID {
+		if history != "" && m.info(field) == history && !m.isCutOff() && primary != nil && primary.isPrimary() &&
+			primary.ID != r.PrimaryID {
 			return primary
 		}
 	}

@@ -208,7 +208,9 @@ func nodeUnreachable(p *clusterView) (found []Finding) {
 		return m.facts != nil && len(m.failing) == 0 && len(m.suspecting) == 0 && !p.hasCrashed(m)
 	})
 	for _, kind := range []silence{absent, blocked, busy, full, locked} {
-		silent := only(trusted, func(m *member) bool { return m.isSilent(kind) || kind == absent && m.facts.detour != "" })
+		silent := only(trusted, func(m *member) bool {
+			return m.isSilent(kind) || kind == absent && m.facts.detour != ""
+		})
 		if len(silent) == 0 || kind == full && !slices.Contains(p.options.Accept, "clients-full") {
 			continue
 		}
@@ -282,7 +284,8 @@ func (p *clusterView) revival(m *member) (how string, commands []string) {
 	if p.filesMatter(m) {
 		how = "copy its files, then restart it with them: they may have the only copy of some keys, which it may " +
 			"discard when it returns. If it will not return, clusterspec ctl remove says what is at stake"
-		if last := only(p.running(), func(r *member) bool { return r.PrimaryID == m.ID && r.keys() > 0 }); len(last) > 0 {
+		last := only(p.running(), func(r *member) bool { return r.PrimaryID == m.ID && r.keys() > 0 })
+		if len(last) > 0 {
 			how += ". Before either, save the keys of " + names(last) + " with BGSAVE and copy the file"
 		}
 		return how, nil

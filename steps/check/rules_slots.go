@@ -352,6 +352,12 @@ func (p *clusterView) closing(o *opening) (how string, commands []string) {
 	if len(receivers) == 0 {
 		return "all keys are on " + o.owner.Addr + ", so undo the migration", commands
 	}
+	if !slices.Contains(o.importing, receivers[0]) { // until then, newer servers hide its keys from the controller
+		for _, slot := range o.slots {
+			commands = append(commands,
+				p.cli(receivers[0], "CLUSTER", "SETSLOT", strconv.Itoa(slot), "IMPORTING", o.owner.ID))
+		}
+	}
 	how = "finish the migration to " + receivers[0].Addr
 	if !slices.Contains(o.migrating, o.owner) || !slices.Contains(o.importing, receivers[0]) {
 		how += mergeStake
