@@ -30,6 +30,13 @@ func TestReleasedWarningsOpen(t *testing.T) {
 	openReleased(t, "released-warnings.db.gz", "released-warnings.json", "op-24")
 }
 
+// TestReleasedConfirmationsOpen does the same with a journal of commit 193d395f. It has keys that were given up in a
+// request and on resume, and a failover that was refused during a restart, which must not start now.
+func TestReleasedConfirmationsOpen(t *testing.T) {
+	t.Parallel()
+	openReleased(t, "released-confirmations.db.gz", "released-confirmations.json", "op-12")
+}
+
 // openReleased starts a controller with a journal, cancels an operation, and compares the answers with those in a file.
 func openReleased(t *testing.T, journal, answersFile, cancelled string) *controller {
 	check := func(err error) {

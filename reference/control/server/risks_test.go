@@ -164,3 +164,29 @@ func (x *trial) risks(spec journal.Spec, seen *topology.Cluster) (text string) {
 	}
 	return text
 }
+
+// TestAppendOnlyIsAwaited has a node that cannot begin its append-only file while it writes a snapshot.
+func TestAppendOnlyIsAwaited(t *testing.T) {
+	t.Parallel()
+	x := newTrial(t)
+	slow, hasWaited := x.servers[source], false
+	slow.Must("CONFIG SET rdb-key-save-delay 1000000")
+	slow.Must("BGSAVE")
+	slow.Must("CONFIG SET rdb-key-save-delay 0")
+	x.after = func(*work.Step) {
+		if !hasWaited && x.operation().LastError == slow.Addr()+" is writing its append-only file" {
+			hasWaited = true
+			slow.Must("FLUSHALL") // which ends the snapshot
+		}
+	}
+	x.id = x.record(journal.Entry{Accept: &journal.Accept{
+		Spec: journal.Spec{Kind: journal.Rolling, Config: map[string]string{"appendonly": "yes"}}}}).ID
+	if op := x.ask(journal.Running); op.State != journal.Completed || !hasWaited {
+		t.Errorf("the operation is %s; it has waited: %v", op.State, hasWaited)
+	}
+	for _, s := range x.servers {
+		if info := s.Must("INFO persistence"); !strings.Contains(info, "progress:0\r\naof_rewrite_scheduled:0") {
+			t.Errorf("%s has not written its file:\n%s", s.Addr(), info)
+		}
+	}
+}

@@ -115,6 +115,10 @@ func (a *agreement) intent(spec journal.Spec) rule.Intent {
 		if (other.Kind == journal.AddNode || other.Kind == journal.Remove) && !other.State.Ended() {
 			intent.Changing = append(intent.Changing, other.Node)
 		}
+		isHeld := other.Hold && other.Released.Empty() && other.State != journal.Cancelling
+		if other.State.Active() && !isHeld && other.Slots() != spec.Slots() {
+			intent.Moving = append(intent.Moving, other.Moves...)
+		}
 	}
 	return intent
 }

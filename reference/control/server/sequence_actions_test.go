@@ -85,6 +85,10 @@ var harms = []*action{
 		p.start(p.node("A1"), "--masteruser", "nobody", "--masterauth", "wrong")
 		p.put("{b}", 5)
 	}},
+	{"A shuts the controller out", harm, func(p *play) {
+		p.tell(p.node("A"), "ACL SETUSER controller off")
+		p.tell(p.node("A"), "CLIENT KILL USER controller")
+	}},
 	{"A delays synchronizations", harm, func(p *play) { p.tell(p.node("A"), delaySync) }},
 	{"B1 joins A, which dies first", harm, func(p *play) {
 		p.tell(p.node("A"), delaySync)

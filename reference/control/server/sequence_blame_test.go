@@ -52,6 +52,12 @@ func (x *explorer) play(t *testing.T, q sequence) (o outcome) {
 	return o
 }
 
+func (x *explorer) expectNoLoss(t *testing.T, q sequence) {
+	if o := x.play(t, q); len(o.lost) > 0 {
+		t.Errorf("%d keys are lost\n%s", len(o.lost), o.story)
+	}
+}
+
 func (x *explorer) outcomeOf(t *testing.T, q sequence) outcome {
 	if len(q.events) > 1 {
 		return x.play(t, q)

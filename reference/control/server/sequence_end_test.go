@@ -61,6 +61,7 @@ func (p *play) recover() {
 	p.revive()
 	for _, a := range p.running() {
 		p.tell(a, `CONFIG SET masteruser "" masterauth "" repl-diskless-sync-delay 0 maxmemory 0`)
+		p.tell(a, "ACL SETUSER controller on")
 	}
 	p.rest()
 	if p.isUnattended {

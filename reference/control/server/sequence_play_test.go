@@ -253,14 +253,17 @@ func (p *play) put(tag string, count int) set {
 	return keys
 }
 
-// request sends a request without force. Its nodes are named as in <A1>.
-func (p *play) request(method, path, body string) (op Operation, isAccepted bool) {
-	var names []string
+// withIDs fills in the nodes of a text, such as <A1>, and the first <slots> of A.
+func (p *play) withIDs(text string) string {
+	names := []string{"<slots>", p.slotsOfA()}
 	for _, a := range p.all() {
 		names = append(names, "<"+a.name+">", a.id)
 	}
-	ids := strings.NewReplacer(append(names, "<slots>", p.slotsOfA())...)
-	op, refusal := p.controller.request(request{method, ids.Replace(path), ids.Replace(body)}, "")
+	return strings.NewReplacer(names...).Replace(text)
+}
+
+func (p *play) request(method, path, body string) (op Operation, isAccepted bool) {
+	op, refusal := p.controller.request(request{method, p.withIDs(path), p.withIDs(body)}, "")
 	if p.isRepairing && strings.Contains(refusal, "do not agree") && strings.Contains(refusal, "with force") {
 		p.fault("a documented step needs force: %s", refusal)
 	}

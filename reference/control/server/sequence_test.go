@@ -25,6 +25,7 @@ var (
 	bareShard   = shape{slots: 1, replicas: [4]int{0, 2, 1, 0}, files: true, elections: true, migration: true, eager: true}
 	twoReplicas = shape{slots: 3, replicas: [4]int{2, 1, 1, 0}, elections: true, migration: true}
 	noElections = shape{slots: 1, replicas: [4]int{1, 2, 1, 0}, files: true, migration: true, eager: true}
+	noReplica   = shape{slots: 1, replicas: [4]int{0, 1, 0, 0}, files: true, eager: true}
 	noReactions = shape{slots: 1, replicas: [4]int{1, 1, 0, 1}}
 )
 
@@ -76,12 +77,13 @@ var hazards = map[string]sequence{
 	"swap of a last slot":            noElections.with("swap slots of A and B"),
 	"replica for a dead primary":     bareShard.with("A dies", "give B1 to A"),
 	"primary dies before the sync":   bareShard.with("A delays synchronizations", "give B1 to A", "A dies"),
-	"failover to foreign keys":       noElections.with("B1 joins A, which dies first", "A1 dies", "force failover of B1"),
+	"failover to foreign keys":       noReplica.with("B1 joins A, which dies first", "force failover of B1"),
 	"advice for foreign keys":        noElections.with("B1 joins A, which dies first", "follow check"),
-	"election of foreign keys":       noElections.with("B1 joins A, which dies first", "A1 dies", "allow elections"),
+	"election of foreign keys":       noReplica.with("B1 joins A, which dies first", "allow elections"),
 	"restart loses the memory limit": twoReplicas.with("the memory limit is raised at run time only", "restart"),
 	"restart loses the user":         twoReplicas.with("the user exists at run time only", "restart"),
 	"failover to little memory":      twoReplicas.with("A1 has little memory", "planned failover of A1"),
+	"force beside a serving primary": twoReplicas.with("A shuts the controller out", "force failover of A1"),
 	"late forced failover":           twoReplicas.with("planned failover of A1", "force failover of A1"),
 	"dead target without slots":      bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
 	"two replicas without files":     twoReplicas.with("A1 and B1 lose their files"),
@@ -93,9 +95,7 @@ func TestSequenceHazards(t *testing.T) {
 	for name, q := range hazards {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if o := x.play(t, q); len(o.lost) > 0 {
-				t.Errorf("%d keys are lost\n%s", len(o.lost), o.story)
-			}
+			x.expectNoLoss(t, q)
 		})
 	}
 }

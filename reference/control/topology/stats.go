@@ -28,6 +28,8 @@ func ParseStats(info string) Stats {
 			stats.Commands = number()
 		case "master_repl_offset", "slave_repl_offset":
 			stats.Offset = max(stats.Offset, number())
+		case "master_replid":
+			stats.History = value
 		case "master_link_status":
 			stats.LinkUp = value == "up"
 		case "redis_version":

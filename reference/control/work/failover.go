@@ -39,7 +39,7 @@ func (w *worker) takeOver(id, former, mode string) (done bool, err error) {
 			return true, nil
 		case node.IsPrimary() && isLate:
 			return false, pending
-		case asked.IsZero() && node.Primary != former && (former == "" || !seen.SlotsOf(former).Empty()):
+		case asked.IsZero() && node.Primary != former && former != "" && !seen.SlotsOf(former).Empty():
 			return false, needsUser{fmt.Errorf("%s has got another primary since the request", node.Address),
 				"if it is to replace that one, ask for a new failover"}
 		case asked.IsZero():

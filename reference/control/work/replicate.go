@@ -72,8 +72,7 @@ func (w *worker) withdraw(seen *topology.Cluster, replica *topology.Member) erro
 	}
 	home := ""
 	for _, primary := range answering(seen) {
-		theirs, err := w.copyOf(primary)
-		if err == nil && (theirs.History == own.History || home == "" && !own.WasLinked && !primary.Slots.Empty()) {
+		if primary.Stats.History == own.History || home == "" && !own.WasLinked && !primary.Slots.Empty() {
 			home = primary.ID
 		}
 	}

@@ -242,9 +242,7 @@ func (e *examiner) takeover() error {
 		if own := primary.Stats.MaxMemory; limit > 0 && (own == 0 || limit < own) {
 			e.warn("%s has a maxmemory of %s, less than its primary", replica.Address, size(limit))
 		}
-		if err := e.sameUsers(primary, replica); err != nil {
-			return err
-		}
+		return errors.Join(e.permitted(replica, tryFailover), e.sameUsers(primary, replica))
 	}
 	return e.permitted(replica, tryFailover)
 }
@@ -253,6 +251,9 @@ func (e *examiner) round() error {
 	if len(e.op.Config) > 0 {
 		e.lowerMaxMemory()
 		return errors.Join(e.permittedOnAll(tryConfig), e.modules())
+	}
+	if err := e.permittedOnAll(tryShutdown, tryFailover); err != nil {
+		return err
 	}
 	for _, primary := range answering(e.seen) {
 		if err := e.enoughReplicas(primary, "while a replica restarts"); err != nil {
@@ -267,7 +268,7 @@ func (e *examiner) round() error {
 			}
 		}
 	}
-	return errors.Join(e.unsavedSettings(), e.permittedOnAll(tryShutdown, tryFailover))
+	return e.unsavedSettings()
 }
 
 // lowerMaxMemory looks for primaries that use more memory than they are to get.

@@ -55,7 +55,7 @@ func (e *examiner) unsavedSettings() error {
 		if !node.Answers {
 			continue
 		}
-		replies, err := e.ask(node.ID, node.Address, []string{"INFO", "commandstats"})
+		replies, err := e.ask(node.ID, node.Address, []string{"INFO", "commandstats"}, []string{"ACL", "LIST"})
 		if err != nil {
 			return err
 		}
@@ -63,7 +63,8 @@ func (e *examiner) unsavedSettings() error {
 		for _, calls := range commandCalls.FindAllStringSubmatch(replies[0].Text, -1) {
 			ran[calls[1]] = calls[2] != calls[3]
 		}
-		if ran["acl|setuser"] && !ran["acl|save"] && !ran["acl|load"] && !ran["config|rewrite"] {
+		hasOwnUsers := len(replies[1].List) > 1
+		if hasOwnUsers && ran["acl|setuser"] && !ran["acl|save"] && !ran["acl|load"] && !ran["config|rewrite"] {
 			users = append(users, node.Address)
 		}
 		if ran["config|set"] && !ran["config|rewrite"] {

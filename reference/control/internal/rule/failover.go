@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -82,8 +83,9 @@ func (c *check) replace(replica *topology.Member) {
 
 // overrule checks what another node of the shard loses to a replica that takes over without being synchronized.
 func (c *check) overrule(replica, other *topology.Member) {
-	own := c.Copies[replica.ID]
+	own, last := c.Copies[replica.ID], cmp.Or(c.Last[other.ID], other).Stats
 	hasCopied := own.WasLinked && !own.IsSyncing && replica.Stats.Offset > own.FormerEnd
+	hasPassed := own.History == last.History && replica.Stats.Offset >= last.Offset
 	switch {
 	case other.Answers && c.covers(replica, other), c.isForeign(other):
 	case c.isForeign(replica):
@@ -94,8 +96,7 @@ func (c *check) overrule(replica, other *topology.Member) {
 			other.Stats.Offset-replica.Stats.Offset, replica.Address)
 	case other.Answers:
 		c.lose(LastCopy, other, "%s has %s, which %s has not copied", other.Address, c.keysOf(other), replica.Address)
-	case own.IsKnown && replica.Stats.Keys == 0 &&
-		(!hasCopied || c.Last[other.ID] != nil && c.Last[other.ID].Stats.Keys > 0):
+	case own.IsKnown && replica.Stats.Keys == 0 && (!hasCopied || last.Keys > 0 && !hasPassed):
 		c.lose(LastCopy, other, "%s is empty, and %s would drop %s when it returns", replica.Address, c.Name(other.ID),
 			c.keysOf(other))
 	case !own.IsKnown, !hasCopied && !replica.Stats.LinkUp && c.Counts[replica.ID].Inside == 0:
@@ -104,6 +105,9 @@ func (c *check) overrule(replica, other *topology.Member) {
 	case !replica.Stats.LinkUp && c.mayRun(other):
 		c.lose(Unchecked, other, "%s does not answer, but seems to run, and may have writes that %s lacks",
 			c.Name(other.ID), replica.Address)
+	case other.ID == replica.Primary && last.Keys > replica.Stats.Keys && !hasPassed:
+		c.risk(LostWrites, "%s had %d keys when it last answered, and %s is behind with %d: if its files have them, "+
+			"start it again instead", c.Name(other.ID), last.Keys, replica.Address, replica.Stats.Keys)
 	}
 }
 

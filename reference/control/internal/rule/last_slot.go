@@ -65,6 +65,22 @@ func (v *View) imported(node *topology.Member) (slots topology.Slots) {
 	return slots.Without(node.Slots)
 }
 
+// beginImport checks the first import of a node from which other operations take all slots. They would not see it
+// in time.
+func (c *check) beginImport(target *topology.Member) {
+	left := target.Slots
+	for _, move := range c.intent.Moving {
+		if slices.Contains(move.Shard, target.ID) {
+			return
+		}
+		left = left.Without(move.Slots)
+	}
+	if left.Empty() && !target.Slots.Empty() && c.imported(target).Empty() {
+		c.refuse(NotReady, "another operation takes the last slot of %s, which makes it a replica: pause that first",
+			target.Address)
+	}
+}
+
 // handOver checks a step after which a target owns slots.
 func (c *check) handOver(step Step, change change) {
 	target := c.Node(change.target(step.Node))

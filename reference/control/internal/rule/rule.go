@@ -35,6 +35,8 @@ type Intent struct {
 	journal.Spec
 	// Changing has the nodes that other operations add or remove, so that only some members know them.
 	Changing []string
+	// Moving has the moves of other operations that may hand over slots at any moment.
+	Moving []journal.Move
 }
 
 // Kinds of objections.
@@ -158,6 +160,7 @@ func (c *check) change(step Step, change change) {
 		c.mayDropKeys(c.withReplicas(node)...)
 	case receives:
 		c.send(node, change)
+		c.beginImport(node)
 	}
 	c.handOver(step, change)
 }
