@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/clusterspec/clusterspec/reports/browsertest"
 )
 
 // TestMovesInACycle has three operations, each of which sends keys to the source of the next.
@@ -28,6 +30,20 @@ func TestMovesInACycle(t *testing.T) {
 			t.Errorf("a MIGRATE has timed out: %s", stats)
 		}
 	}
+}
+
+func TestPageWarnsOfABigKeyInAPlan(t *testing.T) {
+	t.Parallel()
+	browser := browsertest.Find(t)
+	cluster := startCluster(t, 2, 0, "--cluster-node-timeout", "15000")
+	cluster[1].Must("SETRANGE {a}big 30000000 x")
+	c := startController(t, cluster[0])
+	var op operation
+	c.must("POST", "/cluster/migration/start",
+		fmt.Sprintf(`{"moves": [{"slots": "0-999", "to": %q}]}`, idOf(cluster[1])), &op)
+	c.ended(op.ID)
+	browser.Open("http://"+c.address+"/", browsertest.Desk).Ask(onPage +
+		`await click("Plan rebalancing"); await see("{a}big", $("dialog")); return "";`)
 }
 
 func TestBigKeyIsAWarning(t *testing.T) {

@@ -19,8 +19,9 @@ type Loss struct {
 	Needed  int      `json:"primaries_needed"`
 	Shards  []Gap    `json:"shards"` // those that lose their primary
 	Stopped string   `json:"stopped,omitempty"`
-	// Notes lists what does not work afterwards, although the slots have a primary.
-	Notes []string `json:"notes,omitempty"`
+
+	// notes lists what does not work afterwards, although the slots have a primary.
+	notes []string
 }
 
 // Gap is a shard that loses its primary.
@@ -34,7 +35,7 @@ type Gap struct {
 
 // Served reports whether all slots are served again without intervention.
 func (l *Loss) Served() bool {
-	return l.Stopped == "" && len(l.Notes) == 0 &&
+	return l.Stopped == "" && len(l.notes) == 0 &&
 		!slices.ContainsFunc(l.Shards, func(g Gap) bool { return g.By == "" })
 }
 
@@ -90,7 +91,7 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 		}
 	}
 	for _, m := range only(p.members, func(m *member) bool { return in(m) && m.isPrimary() && p.isMoving(m) }) {
-		l.Notes = append(l.Notes, "slots are open on "+m.Addr+": keys that have moved may not be served")
+		l.notes = append(l.notes, "slots are open on "+m.Addr+": keys that have moved may not be served")
 	}
 	switch {
 	case l.Left < l.Needed:
@@ -98,7 +99,7 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 	case strict && slices.ContainsFunc(l.Shards, func(g Gap) bool { return g.By == "" }):
 		l.Stopped = "all slots: cluster-require-full-coverage is yes"
 	case slices.Contains(p.owners[:], nil):
-		l.Notes = append(l.Notes, "some slots have no owner already")
+		l.notes = append(l.notes, "some slots have no owner already")
 	}
 	return l, nil
 }
@@ -106,10 +107,10 @@ func Lose(f *Facts, o Options, of string, simulate Simulate) (*Loss, error) {
 // note adds what does not work on a node that is a primary with so many replicas after the loss.
 func (l *Loss) note(m *member, replicas int) {
 	if numberIn(m.option("min-replicas-to-write")) > float64(replicas) && m.option("min-replicas-max-lag") != "0" {
-		l.Notes = append(l.Notes, m.Addr+" then refuses writes: it has fewer replicas than min-replicas-to-write")
+		l.notes = append(l.notes, m.Addr+" then refuses writes: it has fewer replicas than min-replicas-to-write")
 	}
 	if !m.isPrimary() && m.isOverfull() {
-		l.Notes = append(l.Notes, m.Addr+" then evicts keys: it uses more than its maxmemory")
+		l.notes = append(l.notes, m.Addr+" then evicts keys: it uses more than its maxmemory")
 	}
 }
 
@@ -180,13 +181,13 @@ func (l *Loss) text() string {
 				count(g.Slots, "slot"), g.Primary, g.By)
 		}
 	}
-	for _, note := range l.Notes {
+	for _, note := range l.notes {
 		fmt.Fprintf(&b, "  %s\n", printable(note))
 	}
 	switch {
 	case l.Stopped != "":
 		fmt.Fprintf(&b, "  the cluster then stops serving %s\n", l.Stopped)
-	case len(l.Shards) == 0 && len(l.Notes) == 0:
+	case len(l.Shards) == 0 && len(l.notes) == 0:
 		b.WriteString("  all slots are served throughout\n")
 	}
 	return b.String()

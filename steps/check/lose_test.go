@@ -1,6 +1,7 @@
 package check
 
 import (
+	"errors"
 	"reflect"
 	"strings"
 	"testing"
@@ -58,5 +59,14 @@ func TestLose(t *testing.T) {
 		if _, err := Lose(facts, options, of, nil); err == nil || err.Error() != want {
 			t.Errorf("%s: %v", of, err)
 		}
+	}
+}
+
+func TestNotesOfALossAreInEveryFormat(t *testing.T) {
+	r := &Report{Loss: &Loss{notes: []string{"refuses writes"}}}
+	var all strings.Builder
+	err := errors.Join(r.WriteText(&all, false), r.WriteJSON(&all), r.WriteHTML(&all))
+	if err != nil || strings.Count(all.String(), "refuses writes") != 3 {
+		t.Errorf("%v\n%s", err, &all)
 	}
 }

@@ -18,6 +18,7 @@ var (
 	pageStyle string
 
 	page = template.Must(template.New("page").Funcs(template.FuncMap{
+		"notes":    func(l *Loss) []string { return l.notes },
 		"size":     func(bytes int64) string { return size(float64(bytes)) },
 		"join":     strings.Join,
 		"headline": (*Report).headline,

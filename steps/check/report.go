@@ -201,7 +201,13 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
-	return encoder.Encode(r)
+	if r.Loss == nil {
+		return encoder.Encode(r)
+	}
+	return encoder.Encode(struct {
+		*Report
+		LossNotes []string `json:"loss_notes,omitempty"`
+	}{r, r.Loss.notes})
 }
 
 // summary describes the cluster in one line.

@@ -20,7 +20,6 @@ type Entry struct {
 	End        *End        `json:"end,omitempty"`
 	Plan       *Plan       `json:"plan,omitempty"`
 	Controller *Controller `json:"controller,omitempty"`
-	Incident   *Incident   `json:"incident,omitempty"`
 }
 
 // isEvent reports whether users are told of the entry. Counters and bookkeeping only show in the operation.

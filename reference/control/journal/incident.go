@@ -2,12 +2,9 @@ package journal
 
 import "slices"
 
-// Incident is something that a controller has seen happen to a node. It only serves as an event.
-type Incident struct {
-	What   string `json:"what"`
-	Node   string `json:"node"`
-	Detail string `json:"detail"`
-}
+// isIncident reports whether an entry says what has happened to a node. That is a note of no operation, and only serves
+// as an event.
+func (e *Entry) isIncident() bool { return e.Note != nil && e.Operation == "" }
 
 // keepIncidents is how many of the recent events may be incidents. They must not displace the record of requests.
 const keepIncidents = 200
@@ -16,7 +13,7 @@ const keepIncidents = 200
 func (j *Journal) makeRoomForIncident() {
 	count := 0
 	for i, event := range slices.Backward(j.Recent) {
-		if event.Entry.Incident == nil {
+		if !event.Entry.isIncident() {
 			continue
 		}
 		if count++; count == keepIncidents {

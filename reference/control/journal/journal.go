@@ -94,7 +94,7 @@ func (j *Journal) apply(index uint64, entry Entry) (*Operation, error) {
 		j.Plans = append(j.Plans, entry.Plan)
 		j.Plans = j.Plans[max(0, len(j.Plans)-keepPlans):]
 		return nil, nil
-	case entry.Incident != nil:
+	case entry.isIncident():
 		j.makeRoomForIncident()
 		return nil, nil
 	case entry.Controller != nil:

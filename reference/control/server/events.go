@@ -22,7 +22,6 @@ type Event struct {
 	By        string    `json:"by,omitempty" doc:"Who requested it, and from where; empty for the controller itself"`
 	What      string    `json:"what" enum:"accepted,asked,moved,held,restarted,configured,trouble,ended,planned,controller,warning,node-silent,node-failed,node-returned,node-restarted,node-promoted,node-follows,node-flapping"`
 	Operation string    `json:"operation,omitempty"`
-	Node      string    `json:"node,omitempty" doc:"Id of the node, in the events that begin with node-"`
 	Detail    string    `json:"detail,omitempty"`
 }
 
@@ -58,6 +57,8 @@ func eventOf(event journal.Event, op *journal.Operation) Event {
 		view.What, view.Detail = "held", "slots "+entry.Progress.Held.String()
 	case entry.Trouble != nil:
 		view.What, view.Detail = "trouble", entry.Trouble.Error
+	case entry.Note != nil && entry.Operation == "":
+		view.What, view.Detail = incidentIn(entry.Note)
 	case entry.Note != nil:
 		view.What, view.Detail = "warning", entry.Note.Warning
 	case entry.End != nil:
@@ -65,8 +66,6 @@ func eventOf(event journal.Event, op *journal.Operation) Event {
 		if entry.End.Error != "" {
 			view.Detail += ": " + entry.End.Error
 		}
-	case entry.Incident != nil:
-		view.What, view.Node, view.Detail = entry.Incident.What, entry.Incident.Node, entry.Incident.Detail
 	case entry.Plan != nil:
 		view.What, view.Detail = "planned", entry.Plan.ID
 	case entry.Controller != nil:

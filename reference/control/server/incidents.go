@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
@@ -16,6 +15,9 @@ const (
 	incidentsAtOnce = 10
 	incidentEvery   = 5 * time.Minute
 )
+
+// incident is something that has happened to a node, in the words of its Event.
+type incident struct{ what, detail string }
 
 // chronicle finds incidents by comparing views of the cluster with what it has told of each node, by id.
 type chronicle map[string]*toldNode
@@ -46,8 +48,8 @@ func (a *allowance) take(now time.Time) (granted, isFirstDenied bool) {
 }
 
 // update returns the incidents since the last view. The first view of a node has none.
-func (c chronicle) update(seen *topology.Cluster, now time.Time) []journal.Incident {
-	var health, roles []journal.Incident // a failure comes before the election that it causes
+func (c chronicle) update(seen *topology.Cluster, now time.Time) []incident {
+	var health, roles []incident // a failure comes before the election that it causes
 	for _, m := range seen.Nodes {
 		if c[m.ID] == nil && (m.Answers || m.Failed()) {
 			c[m.ID] = &toldNode{address: m.ID, run: m.Stats.Run, primary: m.Primary, isSilent: !m.Answers,
@@ -62,13 +64,13 @@ func (c chronicle) update(seen *topology.Cluster, now time.Time) []journal.Incid
 		}
 		m = cmp.Or(m, &topology.Member{}) // no node answers
 		told.address = cmp.Or(m.Address, told.address)
-		tell := func(list *[]journal.Incident, a *allowance, what, detail string) bool {
+		tell := func(list *[]incident, a *allowance, what, detail string) bool {
 			granted, isFirstDenied := a.take(now)
 			if isFirstDenied {
 				what, detail = "node-flapping", "changes too often: from now on it is reported every few minutes"
 			}
 			if granted || isFirstDenied {
-				*list = append(*list, journal.Incident{What: what, Node: id, Detail: told.address + " " + detail})
+				*list = append(*list, incident{what, told.address + " " + detail})
 			}
 			return granted
 		}

@@ -3,11 +3,21 @@ package server
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
+
+// note is the form of an incident in the journal.
+func (i incident) note() *journal.Note { return &journal.Note{Warning: i.what + ": " + i.detail} }
+
+// incidentIn is the reverse of note.
+func incidentIn(note *journal.Note) (what, detail string) {
+	what, detail, _ = strings.Cut(note.Warning, ": ")
+	return what, detail
+}
 
 // recorder writes incidents to the journal while this controller leads. Otherwise it keeps them for a while, since the
 // leader may have failed together with the node.
@@ -24,7 +34,7 @@ func (r *recorder) record(ctx context.Context, seen *topology.Cluster) {
 		return now.Sub(entry.Time) > keepFor || r.isRecorded(entry, observePause(seen)+2*lookTimeout)
 	})
 	for _, incident := range r.told.update(seen, now) {
-		r.pending = append(r.pending, journal.Entry{Time: now, Incident: &incident})
+		r.pending = append(r.pending, journal.Entry{Time: now, Note: incident.note()})
 	}
 	for len(r.pending) > 0 && r.agreement.leads() {
 		if _, err := r.agreement.commit(ctx, r.pending[0]); err != nil {
@@ -39,7 +49,7 @@ func (r *recorder) isRecorded(entry journal.Entry, earlier time.Duration) (found
 	r.agreement.read(func(j *journal.Journal) {
 		found = slices.ContainsFunc(j.Recent, func(event journal.Event) bool {
 			other := event.Entry
-			return other.Incident != nil && *other.Incident == *entry.Incident && entry.Time.Sub(other.Time) < earlier
+			return other.Note != nil && other.Note.Warning == entry.Note.Warning && entry.Time.Sub(other.Time) < earlier
 		})
 	})
 	return found

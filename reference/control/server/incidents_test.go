@@ -25,7 +25,7 @@ func incidentsOf(states string) string {
 			seen.Nodes = nil
 		}
 		for _, incident := range told.update(seen, time.Unix(int64(i), 0)) {
-			all = append(all, strings.TrimPrefix(incident.What, "node-"))
+			all = append(all, strings.TrimPrefix(incident.what, "node-"))
 		}
 	}
 	return strings.Join(all, " ")

@@ -126,7 +126,7 @@ func (a *agreement) intent(spec journal.Spec) rule.Intent {
 // follow carries out the steps of a course, and stops when this controller may no longer act.
 func (r *runner) follow(ctx context.Context, id string, course work.Course) {
 	for step := range course {
-		end := r.transfers.begin(ctx, step)
+		end := r.transfers.begin(ctx, step, r.nodes.last())
 		if ctx.Err() != nil || !r.mayAct() {
 			end()
 			return

@@ -2,9 +2,12 @@ package server
 
 import (
 	"context"
+	"net"
 	"slices"
+	"strconv"
 	"sync"
 
+	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 )
 
@@ -17,9 +20,29 @@ type transfers struct {
 
 // transfer is a step with MIGRATE commands.
 type transfer struct {
-	from, to string
+	from, to string // ids
 	isLong   bool
 	done     chan struct{}
+}
+
+// transferOf returns the transfer that a step is, or nil.
+func transferOf(step *work.Step, seen *topology.Cluster) *transfer {
+	const usualTimeout = 2000 // milliseconds; only large keys get more
+	i := slices.IndexFunc(step.Commands, func(command []string) bool { return command[0] == "MIGRATE" })
+	if i < 0 {
+		return nil
+	}
+	command := step.Commands[i]
+	address := net.JoinHostPort(command[1], command[2])
+	timeout, _ := strconv.Atoi(command[5])
+	t := &transfer{from: step.Node, to: address, isLong: timeout > usualTimeout, done: make(chan struct{})}
+	for i := range seen.Nodes {
+		m := &seen.Nodes[i]
+		if (m.Address == address || m.Address == command[1]+":"+command[2]) && (m.Answers || t.to == address) {
+			t.to = m.ID
+		}
+	}
+	return t
 }
 
 // excludes reports whether two transfers must take turns. One that shared a node with a long one would time out.
@@ -30,11 +53,11 @@ func (t *transfer) excludes(other *transfer) bool {
 
 // begin waits until a step may be sent, or the context ends. A step only waits for earlier ones, so none starves and
 // none deadlocks. The caller calls end in any case.
-func (all *transfers) begin(ctx context.Context, step *work.Step) (end func()) {
-	if step.Target == "" {
+func (all *transfers) begin(ctx context.Context, step *work.Step, seen *topology.Cluster) (end func()) {
+	t := transferOf(step, seen)
+	if t == nil {
 		return func() {}
 	}
-	t := &transfer{from: step.Node, to: step.Target, isLong: step.IsLong, done: make(chan struct{})}
 	all.mu.Lock()
 	earlier := slices.Clone(all.queue)
 	all.queue = append(all.queue, t)

@@ -59,9 +59,3 @@ func timeoutFor(bytes int64) time.Duration {
 	const margin = 3
 	return migrateTimeout + timeFor(margin*bytes)
 }
-
-// migrateStep is a step for the MIGRATE commands of a lane. Their timeout does not cover serializing the keys.
-func (l *lane) migrateStep(database int, timeout time.Duration) *Step {
-	return &Step{Database: database, Timeout: commandTimeout + 2*timeout, Target: l.to.ID,
-		IsLong: timeout > migrateTimeout}
-}

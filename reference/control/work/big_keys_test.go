@@ -30,7 +30,7 @@ func TestBigKeyIsAnnouncedAndGetsTime(t *testing.T) {
 				step.Replies[i].Number = bytes + int64(tries)<<20
 			case "MIGRATE":
 				tries++
-				if command[5] != "20000" || step.Target != "id" || !step.IsLong || len(op.Warnings) != 1 ||
+				if command[5] != "20000" || len(op.Warnings) != 1 ||
 					!strings.Contains(op.Warnings[0], "about 6 s") {
 					t.Errorf("try %d is %+v, after the warnings %q", tries, step, op.Warnings)
 				}

@@ -146,8 +146,7 @@ func (w *worker) sendBatch(l *lane, batch []transfer) (emptied topology.Slots, e
 	if err != nil || len(batch) == 0 {
 		return emptied, err
 	}
-	step := l.migrateStep(batch[0].database, timeout)
-	step.Apart = 3
+	step := &Step{Database: batch[0].database, Apart: 3, Timeout: commandTimeout + 2*timeout}
 	for _, t := range batch {
 		count := []string{"CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(t.slot)}
 		step.Commands = append(step.Commands, count, migration(l.to, t, timeout), count)

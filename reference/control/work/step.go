@@ -41,10 +41,6 @@ type Step struct {
 	Timeout time.Duration    // for each pipeline
 	Before  time.Time        // unless zero: fail instead of sending them after this time
 	Source  *topology.Member // of the slots that they claim, as just seen
-	// Target is the id of the node to which they MIGRATE keys. They wait while Target sends keys or Node receives some
-	// and, with IsLong, for all other keys of both. Took does not include that.
-	Target string
-	IsLong bool
 
 	Seen      *topology.Cluster
 	Replies   []Reply

@@ -114,8 +114,8 @@ func (w *worker) moveKey(l *lane, of transfer, key string) (outcome, error) {
 		return stayed, err
 	}
 	for result, options := moved, []string(nil); ; result, options = replaced, []string{"REPLACE"} {
-		step := l.migrateStep(of.database, timeout)
-		step.Commands = [][]string{migration(l.to, of, timeout, options...)}
+		step := &Step{Database: of.database, Timeout: commandTimeout + 2*timeout,
+			Commands: [][]string{migration(l.to, of, timeout, options...)}}
 		replies, err := w.askBy(l.from.ID, l.from.Address, step)
 		if err != nil {
 			return stayed, err
