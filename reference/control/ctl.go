@@ -253,6 +253,12 @@ func (c *client) plan(ctx context.Context, wish server.Wish) error {
 	if plan.Slots == 0 {
 		fmt.Fprintln(c.out, "nothing to move: the slots are already distributed this way")
 	}
+	if c.dryRun && plan.Slots > 0 && c.knowsDryRuns(ctx) == nil { // a plan has no warnings
+		var op server.Operation
+		if c.fetch(ctx, http.MethodPost, "/cluster/plans/"+plan.ID+"/apply?dry_run=true", nil, &op) == nil {
+			c.showWarnings(op)
+		}
+	}
 	if c.dryRun || plan.Slots == 0 {
 		return c.showRisks(ctx, server.Operation{Risks: plan.Risks})
 	}
