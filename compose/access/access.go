@@ -11,7 +11,6 @@ package access
 import (
 	"context"
 	"crypto/tls"
-	"net"
 	"slices"
 	"strings"
 )
@@ -26,8 +25,6 @@ type Access struct {
 	Password Secret
 	// Files are the redis-cli flags that TLS was configured from, such as "--cacert", "ca.crt".
 	Files []string
-	// Dialer opens the connections below TLS; nil: those of package net.
-	Dialer func(ctx context.Context, network, addr string) (net.Conn, error) `json:"-"`
 
 	// name is the cluster's DNS name, if it was given by one.
 	name string

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/internal/dialer"
 	"github.com/clusterspec/clusterspec/internal/syserr"
 )
 
@@ -27,11 +28,7 @@ func (a Access) Dial(ctx context.Context, addr string) (net.Conn, error) {
 
 // DialThrough is like Dial, but lets the caller wrap the TCP connection below TLS.
 func (a Access) DialThrough(ctx context.Context, addr string, through func(plain net.Conn) net.Conn) (net.Conn, error) {
-	dial := a.Dialer
-	if dial == nil {
-		dial = new(net.Dialer).DialContext
-	}
-	plain, err := dial(ctx, "tcp", addr)
+	plain, err := dialer.Dial(ctx, addr)
 	if err != nil {
 		var op *net.OpError
 		if errors.As(err, &op) {

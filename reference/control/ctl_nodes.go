@@ -61,7 +61,10 @@ func (c *client) removeCommand() *cobra.Command {
 }
 
 func (c *client) failoverCommand() *cobra.Command {
-	takeover := server.Takeover{}
+	var takeover struct {
+		server.Takeover
+		Promote bool `json:"promote,omitempty"`
+	}
 	cmd := c.command("failover NODE", "Make a replica replace its primary; for a primary, its most recent replica",
 		func(ctx context.Context, args []string) error {
 			path := "/cluster/nodes/" + url.PathEscape(args[0]) + "/failover"

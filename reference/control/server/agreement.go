@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/raft/v3"
 
 	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/store"
 )
 

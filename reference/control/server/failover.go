@@ -6,21 +6,25 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
 // Takeover says how a replica takes over.
 type Takeover struct {
 	Mode string `json:"mode,omitempty" enum:"planned,force,takeover" doc:"planned loses no writes; force works without the primary, takeover also without the votes of other primaries: use them only if these nodes are lost"`
+}
 
+// takeover is the body of a request for a failover.
+type takeover struct {
+	Takeover
 	Promote bool `json:"promote,omitempty" doc:"The node is to be the primary: do nothing if it is already, instead of replacing it by one of its replicas"`
 }
 
 func (c *Controller) failover(ctx context.Context, in *struct {
 	Start
 	ID   string `path:"node_id"`
-	Body *Takeover
+	Body *takeover
 }) (*Accepted, error) {
 	seen, err := c.queryCluster(ctx)
 	if err != nil {
@@ -30,7 +34,7 @@ func (c *Controller) failover(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	how := cmp.Or(in.Body, &Takeover{})
+	how := cmp.Or(in.Body, &takeover{})
 	spec := journal.Spec{Kind: journal.Failover}
 	if how.Mode != "planned" {
 		spec.Mode = how.Mode

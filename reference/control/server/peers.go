@@ -22,7 +22,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 )
 
 // newProblem is an error in the form of RFC 9457. Its detail contains every cause, since many clients show nothing

@@ -206,10 +206,10 @@ func (n *nodes) keep(s *sight, all, ours []rule.Answer, troubles []string) {
 			s.Forgotten = append(s.Forgotten, answer)
 		}
 	}
-	s.Last = map[string]*topology.Member{}
+	s.Last = map[string]rule.Sighting{}
 	for i := range s.Nodes {
 		if id := s.Nodes[i].ID; s.Views[id] == nil && n.sight.Views[id] != nil {
-			s.Last[id] = new(*n.sight.Node(id))
+			s.Last[id] = rule.Sighting{Member: *n.sight.Node(id), Copy: n.sight.Copies[id]}
 		} else if s.Views[id] == nil {
 			s.Last[id] = n.sight.Last[id]
 		}

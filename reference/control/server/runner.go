@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 )
 

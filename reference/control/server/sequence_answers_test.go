@@ -91,13 +91,14 @@ func TestSequenceAnswers(t *testing.T) {
 			failover("refused", "A1", "{}")),
 		"another policy": noElections.with().then(told("A1", "CONFIG SET maxmemory 9gb maxmemory-policy allkeys-lru"),
 			failover("refused", "A1", "{}")),
-		"fewer permissions": noElections.with().then(told("A1", "ACL SETUSER app -set"), failover("refused", "A1", "{}")),
+		"fewer permissions": noElections.with().then(told("A1", "ACL SETUSER app -set"),
+			failover("refused", "A1", "{}")),
 		"unsaved user": twoReplicas.with().then(told("A1", "ACL SETUSER shop on"),
 			answer("refused", "POST", rolling, restart)),
 		"force does not evict": twoReplicas.with("the memory limit is raised at run time only").then(
 			answer("failed", "POST", rolling+"?force=true", restart)),
-		"rescue during a restart": noElections.with().then(staysDown).then(noElections.with("restart", "B dies").events...).
-			then(failover("completed", "B", `{"mode": "force"}`)),
+		"rescue during a restart": noElections.with().then(staysDown).
+			then(noElections.with("restart", "B dies").events...).then(failover("completed", "B", `{"mode": "force"}`)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/clusterspec/clusterspec/compose/access"
+	"github.com/clusterspec/clusterspec/internal/dialer"
 	"github.com/clusterspec/clusterspec/steps/check"
 )
 
@@ -18,7 +18,7 @@ import (
 
 // forCheck returns the arguments with which check reaches the cluster.
 func (p *play) forCheck() (ctx context.Context, seeds []string, limit time.Duration) {
-	return access.With(p.ctx, access.Access{Dialer: p.site.dial}), []string{p.node("C").address()}, 2 * time.Second
+	return dialer.With(p.ctx, p.site.dial), []string{p.node("C").address()}, 2 * time.Second
 }
 
 var advisedFailover = regexp.MustCompile(`CLUSTER FAILOVER (FORCE|TAKEOVER) on (\S+) keeps`)

@@ -46,6 +46,7 @@ func (p *play) end() {
 
 // recover ends all failures.
 func (p *play) recover() {
+	p.heal()
 	for _, a := range p.running() {
 		p.tell(a, "CONFIG SET proto-max-bulk-len 512mb")
 	}
@@ -53,7 +54,6 @@ func (p *play) recover() {
 		return
 	}
 	p.note("--- the failures end")
-	p.heal()
 	if !p.files {
 		p.rescue()
 	}

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -136,20 +137,25 @@ func (p *play) build() {
 	p.must(p.second[0], "CLUSTER ADDSLOTSRANGE %s",
 		map[int]string{1: "0 3299 3301 8191", 3: "0 3167 3169 3299 3301 3563 3565 8191"}[p.slots])
 	p.must(p.third[0], "CLUSTER ADDSLOTSRANGE 8192 16383")
-	p.form(1, p.first, p.second, p.third, p.addShard("E", p.replicas[3]))
+	empty := p.addShard("E", p.replicas[3])
+	for _, a := range p.all() {
+		p.must(a, "CONFIG SET cluster-migration-barrier 9")
+	}
+	p.form(1, p.first, p.second, p.third, empty)
 	for _, tag := range smallTags[:p.slots] {
 		p.put(tag, keysPerSlotOfA)
 	}
 	p.put("{c}", 4*keysPerSlotOfA) // a count of keys must not make B's replicas look like better copies
 	p.put("{a}", keysPerSlotOfA)
-	for _, shard := range [][]*machine{p.first, p.second, p.third} {
-		for _, replica := range shard[1:] {
-			p.until(replica, p.must(shard[0], "DBSIZE"), "DBSIZE")
-			p.until(replica, "aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0", "INFO persistence")
-		}
+	for _, a := range p.all() { // not earlier, or a replica would move to a primary that has yet to get its own
+		p.must(a, "CONFIG SET cluster-migration-barrier 1")
 	}
 	if p.migration && slices.Contains(p.replicas[:], 2) && slices.Contains(p.replicas[:3], 0) {
 		p.rest() // a spare replica may migrate
+	}
+	for name, n := range p.observe() {
+		p.until(p.node(name), p.must(p.node(cmp.Or(n.primary, name)), "DBSIZE"), "DBSIZE")
+		p.until(p.node(name), "aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0", "INFO persistence")
 	}
 	if want := (p.slots + 5) * keysPerSlotOfA; len(p.written) != want {
 		p.Fatalf("%d of %d keys were written", len(p.written), want)

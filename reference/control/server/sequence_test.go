@@ -17,7 +17,7 @@ var (
 	pairsOneIn  = flag.Uint("pairs-one-in", 100, "TestSequencePairs tries one in so many pairs")
 	firstSeed   = flag.Uint64("seed", 1, "the first seed of TestSequenceRandom")
 	searchFor   = flag.Duration("for", 0, "how long TestSequenceRandom searches; 0: a few sequences")
-	program     = flag.String("server", "", "a server program for the sequences, in place of reference nodes in virtual time")
+	program     = flag.String("server", "", "a server program for the sequences; empty: the reference in virtual time")
 	showStories = flag.Bool("stories", false, "log what happens in each sequence, also if it passes")
 )
 

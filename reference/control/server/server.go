@@ -19,7 +19,7 @@ import (
 
 	"github.com/clusterspec/clusterspec/internal/httpguard"
 	"github.com/clusterspec/clusterspec/reference/control/internal/consensus"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/store"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/reference/control/work"

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterspec/clusterspec/internal/needs"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/work"
 	"github.com/clusterspec/clusterspec/reference/oracle"
 )

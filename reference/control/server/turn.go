@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 )
 
 // Controllers that share no journal, such as two `ctl --cluster`, take turns. An operation names a connection to some

@@ -29,14 +29,12 @@ type Member struct {
 type Stats struct {
 	Keys      int64 // in all databases
 	Memory    int64
-	Commands  int64  // per second
-	Offset    int64  // replication offset
-	History   string // master_replid, which names the stream of writes that Offset counts in
-	LinkUp    bool   // a replica's link to its primary is up
+	Commands  int64 // per second
+	Offset    int64 // replication offset
+	LinkUp    bool  // a replica's link to its primary is up
 	Version   string
 	Run       string // run id, which changes at each restart
 	MaxMemory int64
-	Policy    string // maxmemory-policy
 	State     string // cluster_state, or "loading"; empty if unknown
 
 	Evicted    int64 // keys since the start

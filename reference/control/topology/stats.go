@@ -22,14 +22,10 @@ func ParseStats(info string) Stats {
 			stats.Memory = number()
 		case "maxmemory":
 			stats.MaxMemory = number()
-		case "maxmemory_policy":
-			stats.Policy = value
 		case "instantaneous_ops_per_sec":
 			stats.Commands = number()
 		case "master_repl_offset", "slave_repl_offset":
 			stats.Offset = max(stats.Offset, number())
-		case "master_replid":
-			stats.History = value
 		case "master_link_status":
 			stats.LinkUp = value == "up"
 		case "redis_version":

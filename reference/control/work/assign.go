@@ -3,7 +3,7 @@ package work
 import (
 	"fmt"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 

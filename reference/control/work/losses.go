@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 

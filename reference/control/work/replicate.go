@@ -72,7 +72,8 @@ func (w *worker) withdraw(seen *topology.Cluster, replica *topology.Member) erro
 	}
 	home := ""
 	for _, primary := range answering(seen) {
-		if primary.Stats.History == own.History || home == "" && !own.WasLinked && !primary.Slots.Empty() {
+		theirs, err := w.copyOf(primary)
+		if err == nil && (theirs.History == own.History || home == "" && !own.WasLinked && !primary.Slots.Empty()) {
 			home = primary.ID
 		}
 	}

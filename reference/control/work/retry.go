@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
 )
 
 const (

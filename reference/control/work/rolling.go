@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/internal/rule"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
@@ -162,11 +162,11 @@ func successorOf(seen *topology.Cluster, primary *topology.Member) *topology.Mem
 		return nil
 	}
 	alike := slices.DeleteFunc(slices.Clone(linked), func(m *topology.Member) bool {
-		own, wanted := m.Stats, primary.Stats
-		return own.MaxMemory != wanted.MaxMemory || own.Policy != wanted.Policy || own.AppendOnly != wanted.AppendOnly
+		return m.Stats.MaxMemory != primary.Stats.MaxMemory || m.Stats.AppendOnly != primary.Stats.AppendOnly
 	})
 	if len(alike) > 0 {
 		linked = alike
 	}
-	return slices.MaxFunc(linked, func(a, b *topology.Member) int { return cmp.Compare(a.Stats.Offset, b.Stats.Offset) })
+	return slices.MaxFunc(linked,
+		func(a, b *topology.Member) int { return cmp.Compare(a.Stats.Offset, b.Stats.Offset) })
 }

@@ -19,7 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/clusterspec/clusterspec/reference/control/group"
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 )
 
 // Storage is a Raft log whose old entries can be replaced by a snapshot.

@@ -9,7 +9,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 )
 
 // operator changes the members of a group, one request at a time, and repeats each until it is done.

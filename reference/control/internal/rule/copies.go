@@ -62,7 +62,8 @@ func (v *View) isForeign(replica *topology.Member) bool {
 		return true
 	}
 	return own.History != "" && slices.ContainsFunc(v.Primaries(), func(other *topology.Member) bool {
-		return other.ID != replica.Primary && v.Copies[other.ID].History == own.History && other.Slots.And(slots).Empty()
+		return other.ID != replica.Primary && v.Copies[other.ID].History == own.History &&
+			other.Slots.And(slots).Empty()
 	})
 }
 
@@ -161,7 +162,7 @@ func (v *View) isKeptUnseen(node *topology.Member) bool {
 // hadOnlyImports reports whether a node was last seen as a primary with keys and no slots, which no election replaces.
 func (v *View) hadOnlyImports(id string) bool {
 	last := v.Last[id]
-	return last != nil && last.IsPrimary() && last.Slots.Empty() && last.Stats.Keys > 0
+	return last.IsPrimary() && last.Slots.Empty() && last.Stats.Keys > 0
 }
 
 // forget checks a step after which a node cannot come back, and its replicas cannot be elected.
@@ -261,7 +262,8 @@ func (c *check) send(target *topology.Member, change change) {
 		c.refuse(NotReady, "%s cannot take keys: it is down, or no primary", c.Name(target.ID))
 	}
 	for i := range c.Nodes {
-		if node := &c.Nodes[i]; c.hadOnlyImports(node.ID) && !c.imported(c.Last[node.ID]).And(change.slots).Empty() {
+		node := &c.Nodes[i]
+		if last := c.Last[node.ID]; c.hadOnlyImports(node.ID) && !c.imported(&last.Member).And(change.slots).Empty() {
 			c.lose(Unchecked, node, "%s does not answer, and has imported keys of these slots", c.Name(node.ID))
 		}
 	}

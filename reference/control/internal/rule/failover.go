@@ -1,7 +1,6 @@
 package rule
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -83,9 +82,9 @@ func (c *check) replace(replica *topology.Member) {
 
 // overrule checks what another node of the shard loses to a replica that takes over without being synchronized.
 func (c *check) overrule(replica, other *topology.Member) {
-	own, last := c.Copies[replica.ID], cmp.Or(c.Last[other.ID], other).Stats
+	own, last := c.Copies[replica.ID], c.Last[other.ID]
 	hasCopied := own.WasLinked && !own.IsSyncing && replica.Stats.Offset > own.FormerEnd
-	hasPassed := own.History == last.History && replica.Stats.Offset >= last.Offset
+	hasPassed := own.History == last.Copy.History && replica.Stats.Offset >= last.Stats.Offset
 	switch {
 	case other.Answers && c.covers(replica, other), c.isForeign(other):
 	case c.isForeign(replica):
@@ -96,7 +95,7 @@ func (c *check) overrule(replica, other *topology.Member) {
 			other.Stats.Offset-replica.Stats.Offset, replica.Address)
 	case other.Answers:
 		c.lose(LastCopy, other, "%s has %s, which %s has not copied", other.Address, c.keysOf(other), replica.Address)
-	case own.IsKnown && replica.Stats.Keys == 0 && (!hasCopied || last.Keys > 0 && !hasPassed):
+	case own.IsKnown && replica.Stats.Keys == 0 && (!hasCopied || last.Stats.Keys > 0 && !hasPassed):
 		c.lose(LastCopy, other, "%s is empty, and %s would drop %s when it returns", replica.Address, c.Name(other.ID),
 			c.keysOf(other))
 	case !own.IsKnown, !hasCopied && !replica.Stats.LinkUp && c.Counts[replica.ID].Inside == 0:
@@ -105,9 +104,9 @@ func (c *check) overrule(replica, other *topology.Member) {
 	case !replica.Stats.LinkUp && c.mayRun(other):
 		c.lose(Unchecked, other, "%s does not answer, but seems to run, and may have writes that %s lacks",
 			c.Name(other.ID), replica.Address)
-	case other.ID == replica.Primary && last.Keys > replica.Stats.Keys && !hasPassed:
+	case other.ID == replica.Primary && last.Stats.Keys > replica.Stats.Keys && !hasPassed:
 		c.risk(LostWrites, "%s had %d keys when it last answered, and %s is behind with %d: if its files have them, "+
-			"start it again instead", c.Name(other.ID), last.Keys, replica.Address, replica.Stats.Keys)
+			"start it again instead", c.Name(other.ID), last.Stats.Keys, replica.Address, replica.Stats.Keys)
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterspec/clusterspec/reference/control/journal"
+	"github.com/clusterspec/clusterspec/reference/control/internal/journal"
 	"github.com/clusterspec/clusterspec/reference/control/topology"
 )
 
@@ -31,7 +31,9 @@ func ParseSettings(name, info string, users, save, migration []string) Settings 
 	stats := topology.ParseStats(info)
 	s := Settings{name: name, version: stats.Version, isKnown: info != "", memory: stats.Memory,
 		rules: map[string][]string{}, staysPrimary: slices.Contains(migration, "no")}
-	s.MaxMemory, s.Policy, s.AppendOnly = stats.MaxMemory, stats.Policy, stats.AppendOnly
+	s.MaxMemory, s.AppendOnly = stats.MaxMemory, stats.AppendOnly
+	_, policy, _ := strings.Cut(info, "maxmemory_policy:")
+	s.Policy, _, _ = strings.Cut(policy, "\r")
 	if len(save) == 2 {
 		s.Snapshots = new(save[1] != "")
 	}

@@ -16,13 +16,19 @@ type View struct {
 	// Forgotten has former members that no member lists any more, but that still list members, and have keys.
 	Forgotten []Answer
 	// Last has the members that do not answer as they were last seen, if they were.
-	Last map[string]*topology.Member
+	Last map[string]Sighting
 
 	// The caller adds these for a step.
 	At          map[string]Answer   // what the nodes at Addresses say
 	NodeTimeout time.Duration       // for a failover
 	Counts      map[string]Count    // by id, of those in Questions that tell
 	Settings    map[string]Settings // likewise
+}
+
+// Sighting is a member as it was when it last answered.
+type Sighting struct {
+	topology.Member
+	Copy Copy
 }
 
 // Answer is the result of querying an address.
