@@ -101,7 +101,7 @@ func (r *Report) FirstWrong(target string) (first *Result) {
 	return first
 }
 
-// WrongText describes a failed result with its last requests and replies.
+// WrongText describes a failed result with its last requests and replies, and any crash, hang or lost write.
 func (r *Report) WrongText(x *Result) string {
 	var b strings.Builder
 	title := ""
@@ -115,9 +115,15 @@ func (r *Report) WrongText(x *Result) string {
 		fmt.Fprintf(&b, "  %s\n", text.OneLine(x.Reason, 0))
 		return b.String()
 	}
-	said := x.Failure.Exchanges
+	return b.String() + x.Failure.checkText() + x.Failure.severeText()
+}
+
+// checkText has the last requests and replies of a failure, and what was expected.
+func (f *Failure) checkText() string {
+	var b strings.Builder
+	said := f.Exchanges
 	for i := len(said) - 1; i >= 0; i-- { // in a pipeline, right replies may follow the wrong one
-		if said[i].Reply == x.Failure.Got {
+		if said[i].Reply == f.Got {
 			said = said[:i+1]
 			break
 		}
@@ -125,13 +131,30 @@ func (r *Report) WrongText(x *Result) string {
 	for _, e := range said[max(0, len(said)-transcriptLines):] {
 		fmt.Fprintf(&b, "  %s> %s\n  %s< %s\n", e.Node, text.OneLine(e.Request, 0), e.Node, text.OneLine(e.Reply, 0))
 	}
-	if len(x.Failure.Expected) == 0 {
-		fmt.Fprintf(&b, "  %s\n", text.OneLine(x.Failure.Message, 0))
+	if len(f.Expected) == 0 {
+		fmt.Fprintf(&b, "  %s\n", text.OneLine(f.Message, 0))
 		return b.String()
 	}
-	fmt.Fprintf(&b, "  expected %s\n", text.OneLine(strings.Join(x.Failure.Expected, " or "), 0))
-	if len(said) == 0 || said[len(said)-1].Reply != x.Failure.Got {
-		fmt.Fprintf(&b, "  got %s\n", text.OneLine(x.Failure.Got+text.After(" in answer to ", x.Failure.Request), 0))
+	fmt.Fprintf(&b, "  expected %s\n", text.OneLine(strings.Join(f.Expected, " or "), 0))
+	if len(said) == 0 || said[len(said)-1].Reply != f.Got {
+		fmt.Fprintf(&b, "  got %s\n", text.OneLine(f.Got+text.After(" in answer to ", f.Request), 0))
+	}
+	return b.String()
+}
+
+// severeText has the crash with its stack, and the hangs and lost writes that the failed check does not state.
+func (f *Failure) severeText() string {
+	var b strings.Builder
+	for _, line := range strings.FieldsFunc(f.Crash, func(r rune) bool { return r == '\n' }) {
+		fmt.Fprintf(&b, "  %s\n", text.Printable(line))
+	}
+	if f.Class == ClassHang && f.Rule == "" {
+		b.WriteString("  a node hangs\n")
+	}
+	for _, other := range f.Also {
+		if other.Crash == "" || other.Crash != f.Crash {
+			fmt.Fprintf(&b, "  besides: %s\n", text.OneLine(other.Message, 0))
+		}
 	}
 	return b.String()
 }

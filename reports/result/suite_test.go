@@ -47,7 +47,7 @@ func TestTheCoreLeads(t *testing.T) {
 	}
 	part := coreRun(pass, pass, pass)
 	part.CoreSize = 3
-	if part.IsCorrect("acme") || strings.Contains(part.Headline(), "correct") {
+	if part.IsCorrect("acme") || strings.Contains(part.Headline(), "core cases") {
 		t.Errorf("a part of the core says: %s", part.Headline())
 	}
 }
