@@ -34,6 +34,9 @@ func (p Pin) difference(now Pin) string {
 	if joinClasses(p.class, now.class) == joinClasses(p.class) {
 		now.class = oneLine(p.class)
 	}
+	if p.Got != "" && strings.HasPrefix(now.Expected, oneLine(p.Expected)+" or ") {
+		now.Expected = oneLine(p.Expected) // the scenario accepts further replies now, but not the pinned one
+	}
 	for i, pinned := range p.fields() {
 		if is := *now.fields()[i]; *pinned != "" && oneLine(*pinned) != is {
 			return fmt.Sprintf("%s is now %s, and not %s", pinKeys[i], singleQuoted(is), singleQuoted(*pinned))

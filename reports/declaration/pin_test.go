@@ -39,6 +39,8 @@ func TestPinsHold(t *testing.T) {
 		{"x", "integer 37", "x", "integer -2", false},
 		{"x", "bulk \"\xff\u0090\"", "x", "bulk \"\xff\u0090\"", true},
 		{"x", "null", "y", "null", false},
+		{`bulk "a"`, "null", `bulk "a" or "b"`, "null", true},
+		{`bulk "a"`, "null", `bulk "a" or "b"`, `bulk "c"`, false},
 	} {
 		text := updated(t, "", failing("a/x/4", c.expected, c.got))
 		later := failing("a/x/4", c.expectedLater, c.gotLater)
