@@ -22,9 +22,6 @@ import (
 
 const meetCommand = "CLUSTER MEET"
 
-// meetsNobody ends the reason if CLUSTER MEET is accepted, but has no effect.
-const meetsNobody = ", and the node still lists itself alone"
-
 // meetLimit is how long a node may take to list another after CLUSTER MEET. Servers list it before it has answered.
 const meetLimit = 3 * time.Second
 
@@ -52,8 +49,8 @@ func (c *candidate) tryMeeting(ctx context.Context, options map[string]string) (
 		}
 		if time.Since(began) > meetLimit {
 			c.missingCommands[meetCommand] = reply.Brief()
-			if !reply.IsError() {
-				c.missingCommands[meetCommand] += meetsNobody
+			if c.meetsNobody = !reply.IsError(); c.meetsNobody {
+				c.missingCommands[meetCommand] += ", and the node still lists itself alone"
 			}
 			return nil
 		}
@@ -159,9 +156,8 @@ func (c *candidate) missingCommandFor(s *catalogue.Scenario) string {
 		return ""
 	}
 	for _, command := range c.commandsOf(s) {
-		reason := c.missingCommands[command]
 		needsOnlyReply := s.Shape.Nodes() == 1 && s.Shape.Demands == (catalogue.Demands{})
-		if reason != "" && !(needsOnlyReply && strings.HasSuffix(reason, meetsNobody)) {
+		if c.missingCommands[command] != "" && !(needsOnlyReply && command == meetCommand && c.meetsNobody) {
 			return command
 		}
 	}

@@ -36,6 +36,7 @@ type candidate struct {
 	pauseRefused    bool               // its nodes can be paused, but not on this machine
 	missingCommands map[string]string  // missing commands, with its replies
 	wording         verdict.Wording    // how it refuses them
+	meetsNobody     bool               // it accepts CLUSTER MEET, without effect
 	crashes         *probeFailures
 	static          bool // its nodes get their topology when they start
 	exists          bool // the harness did not start it
