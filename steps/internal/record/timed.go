@@ -17,7 +17,9 @@ var (
 	timedCommand = regexp.MustCompile(`^(CLUSTER|CLIENT|CONFIG|DEBUG|INFO|ROLE|TIME|WAIT|B[GLRZ]|LASTSAVE|SLOWLOG|` +
 		`COMMANDLOG|LATENCY|MEMORY|OBJECT|HOTKEYS|X|MIGRATE|EVAL|FCALL|SHUTDOWN|ACL|MONITOR)|PUB|SUBSCRIBE|SYNC|TTL|EXPIRE`)
 	// expiryWord matches the commands and options that give a key or a field a time to live, also in a script.
-	expiryWord = regexp.MustCompile(`(?i)\b([EP]X(AT)?|\w*SETEX|H?P?EXPIRE(AT)?|RESTORE|GCRA)\b`)
+	expiryWord = regexp.MustCompile(`\b([EP]X(AT)?|\w*SETEX|H?P?EXPIRE(AT)?|RESTORE|GCRA)\b`)
+	// expiryMarkers has a part of every match of expiryWord, which is much faster to find.
+	expiryMarkers = []string{"EX", "PX", "RESTORE", "GCRA"}
 )
 
 // requests is what the requests of a scenario mean for later replies.
@@ -45,14 +47,24 @@ func (r *requests) note(node string, e wire.Exchange) {
 // mayExpireSoon reports whether a request gives a key a time to live, unless it ends with one that outlasts a scenario
 // in every unit, from now or from 1970.
 func mayExpireSoon(request []string) bool {
-	const longestScript, far = 2000, 600_000
-	setsExpiry := func(word string) bool { return len(word) < longestScript && expiryWord.MatchString(word) }
+	const far = 600_000
 	if !slices.ContainsFunc(request, setsExpiry) {
 		return false
 	}
 	last, _ := strconv.ParseInt(request[len(request)-1], 10, 64)
 	return slices.ContainsFunc([]int64{0, time.Now().Unix(), time.Now().UnixMilli()},
 		func(now int64) bool { return max(last-now, now-last) < far })
+}
+
+// setsExpiry reports whether a word of a request matches expiryWord, in any case.
+func setsExpiry(word string) bool {
+	const longestScript = 2000
+	if len(word) >= longestScript {
+		return false
+	}
+	word = strings.ToUpper(word)
+	has := func(marker string) bool { return strings.Contains(word, marker) }
+	return slices.ContainsFunc(expiryMarkers, has) && expiryWord.MatchString(word)
 }
 
 // IsTimed reports whether a client has sent a request after which replies may depend on time.
