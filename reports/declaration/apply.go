@@ -75,7 +75,11 @@ func (d *Deviation) otherWay(x *reports.Result) string {
 		excuse.Kind = judge.Sometimes
 	}
 	for _, run := range failedRuns(x) {
-		if decision := judge.Decide(&run, excuse); !decision.IsExcused() {
+		switch decision := judge.Decide(&run, excuse); {
+		case decision.IsExcused():
+		case d.Pin.class == "" && excuse.Only.Mismatch(&run) == "":
+			return decision.Objection + "; if that is known, --update-declaration adds the class"
+		default:
 			return decision.Objection
 		}
 	}
