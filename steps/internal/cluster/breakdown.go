@@ -26,10 +26,6 @@ type Allowance struct {
 	Silence  bool // to stop answering
 }
 
-// A node hangs if it leaves this many PINGs in a row unanswered, each for AskLimit. They are counted, not timed, so
-// that a stall of this machine costs only one. A PING that no other node answers either counts half.
-const silentPings = 4
-
 // exitLimit is how long after its sockets have closed the status of a process may be unknown.
 const exitLimit = 500 * time.Millisecond
 
@@ -37,42 +33,13 @@ const exitLimit = 500 * time.Millisecond
 // suspect is the node that has just left a request of the scenario unanswered, or "".
 func (c *Cluster) Breakdowns(ctx context.Context, suspect string) (found []error) {
 	intact := slices.DeleteFunc(c.started(), func(m *Member) bool { return m.isBroken })
-	unanswered := pingUntilSure(ctx, intact, suspect)
+	unanswered := pingUntilSure(ctx, intact, suspect, ping)
 	for _, m := range intact {
 		if err := m.breakdown(unanswered[m]); err != nil {
 			m.isBroken, found = true, append(found, err)
 		}
 	}
 	return found
-}
-
-// pingUntilSure returns the last error of each node that should answer and does not.
-func pingUntilSure(ctx context.Context, members []*Member, suspect string) map[*Member]error {
-	members = slices.DeleteFunc(slices.Clone(members), func(m *Member) bool { return m.Down || m.Allowed.Silence })
-	unanswered, silence := map[*Member]error{}, map[string]float64{suspect: silentPings - 1}
-	hasAnswered := map[*Member]bool{}
-	for isUnsure := true; isUnsure; {
-		errs := forAll(members, func(m *Member) error { _, err := m.Ask(ctx, "PING"); return err })
-		if ctx.Err() != nil {
-			return nil
-		}
-		weight := 0.5
-		if slices.Contains(errs, nil) {
-			weight = 1
-		}
-		isUnsure = false
-		for i, m := range members {
-			hasAnswered[m] = hasAnswered[m] || errs[i] == nil
-			if hasAnswered[m] {
-				delete(unanswered, m)
-				continue
-			}
-			unanswered[m] = errs[i]
-			silence[m.Name] += weight
-			isUnsure = isUnsure || (target.TimedOut(errs[i]) && silence[m.Name] < silentPings)
-		}
-	}
-	return unanswered
 }
 
 // forAll calls do for all nodes at the same time, and returns the errors in their order.

@@ -3,7 +3,7 @@
 // A Pool starts nodes and forms clusters in advance (create.go, form.go, health.go), and reuses those that a scenario
 // leaves unchanged (restore.go). The special cases are single_node.go, static.go, secured.go and existing.go. On a
 // cluster that others use too, permission.go says what is allowed, and shared*.go translate keys and slots.
-// breakdown.go finds nodes that have crashed or hang.
+// breakdown.go and silence.go find nodes that have crashed or hang.
 package cluster
 
 import (
