@@ -64,7 +64,7 @@ func (c *Controller) announcements() (map[announcement]bool, <-chan struct{}) {
 			continue
 		}
 		for _, move := range op.Moves {
-			if target := seen.Acting(move.Shard); target != nil {
+			if target := op.Target(seen, move); target != nil {
 				wanted[announcement{target.Address, op.ID}] = true
 			}
 		}

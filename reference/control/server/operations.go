@@ -177,6 +177,7 @@ func (r *runner) startReverse(ctx context.Context, op *journal.Operation) {
 	}
 	spec, err := reverse(seen, op)
 	if err == nil {
+		spec.Anchor(seen)
 		refusal := rule.Standing(r.nodes.foresee(ctx, r.agreement, &journal.Operation{Spec: spec}), spec)
 		if !refusal.Only(rule.Members, rule.NotReady) { // the operation waits for these
 			err = fmt.Errorf("the slots have not moved back: %w", refusal)

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/clusterspec/clusterspec/reference/control/topology"
 	"github.com/clusterspec/clusterspec/steps/check"
 )
 
@@ -100,6 +101,10 @@ func (p *play) repair(round int) {
 	p.awaitOperations(operationTakes * time.Duration(1+4*min(round, 1)))
 	p.repairMembers()
 	now := p.observe()
+	if c := now["C"]; c != nil && p.node("A").isForgotten {
+		free := topology.Merge([]topology.Answer{{View: c.view}}).Unassigned()
+		p.request("POST", "/cluster/slots/assign", fmt.Sprintf(`{"slots": %q, "to": %q}`, free, cmp.Or(c.Primary, c.ID)))
+	}
 	for _, n := range now {
 		for slot, target := range n.Migrating {
 			if target := now.withID(target); target != nil && n.IsPrimary() {
@@ -124,7 +129,7 @@ func (p *play) repairMembers() {
 			p.awaitOperations(operationTakes)
 		}
 	}
-	removed := set{}
+	removed, hasGivenUp := set{}, p.node("A").isForgotten
 	for _, op := range p.operations() {
 		removed[op.Node] = removed[op.Node] || op.Kind == "remove-node" && op.State == "completed"
 	}
@@ -132,7 +137,7 @@ func (p *play) repairMembers() {
 	p.controller.call(request{"GET", "/cluster/nodes", ""}, &listed)
 	for _, member := range listed {
 		if n := p.observe().withID(member.ID); n == nil || len(n.view.Nodes) == 1 || removed[member.ID] {
-			p.request("DELETE", "/cluster/nodes/"+member.ID, "")
+			p.request("DELETE", fmt.Sprintf("/cluster/nodes/%s?lost=%v", member.ID, hasGivenUp && n == nil), "")
 			p.awaitOperations(operationTakes)
 		}
 	}

@@ -31,6 +31,10 @@ var (
 
 // TestSequencePairs tries every pair of operations and failures on four shapes. docs/control.md says what is checked.
 func TestSequencePairs(t *testing.T) {
+	oneIn := uint32(max(1, *pairsOneIn))
+	if testing.Short() {
+		oneIn *= 10
+	}
 	x := newExplorer(t, *program)
 	for i, s := range []shape{bareShard, twoReplicas, noElections, noReactions} {
 		fitting := s.fitting(actions)
@@ -40,7 +44,7 @@ func TestSequencePairs(t *testing.T) {
 				for _, second := range fitting {
 					q := sequence{shape: s, seed: 1, events: []event{{action: first}, {action: second}}}
 					// After a refused request, the second event meets the cluster as if it were the first.
-					if hash(q.String())%uint32(max(1, *pairsOneIn)) == 0 {
+					if hash(q.String())%oneIn == 0 {
 						t.Run(second.name, func(t *testing.T) {
 							if x.outcomeOf(t, q.upTo(1)).changed {
 								x.judge(t, q)
@@ -84,10 +88,16 @@ var hazards = map[string]sequence{
 	"restart loses the user":         twoReplicas.with("the user exists at run time only", "restart"),
 	"failover to little memory":      twoReplicas.with("A1 has little memory", "planned failover of A1"),
 	"force beside a serving primary": twoReplicas.with("A shuts the controller out", "force failover of A1"),
-	"late forced failover":           twoReplicas.with("planned failover of A1", "force failover of A1"),
-	"dead target without slots":      bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
-	"two replicas without files":     twoReplicas.with("A1 and B1 lose their files"),
-	"promise without elections":      noElections.with("A dies"),
+	"replica of a target moves on": noElections.with("hold a slot of B at A", "give A1 to B",
+		"B dies", "force failover of A1"),
+	"serving node given up":       bareShard.with("A shuts the controller out", "give up A, and assign its slots"),
+	"new replica of a target":     bareShard.with("fail to move slots of B to A", "give B1 to A", "A dies"),
+	"target dies while it holds":  twoReplicas.with("hold a slot of B at A", "A dies"),
+	"forced failover of a target": noElections.with("hold a slot of B at A", "A dies", "force failover of A1"),
+	"late forced failover":        twoReplicas.with("planned failover of A1", "force failover of A1"),
+	"dead target without slots":   bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
+	"two replicas without files":  twoReplicas.with("A1 and B1 lose their files"),
+	"promise without elections":   noElections.with("A dies"),
 }
 
 func TestSequenceHazards(t *testing.T) {

@@ -37,6 +37,7 @@ func (c *Controller) start(
 		return nil, err
 	}
 	spec.Force, spec.DropKeysOf, spec.Cluster = how.Force, dropped, someMembers(seen, spec.Node)
+	spec.Anchor(seen)
 	objections, warnings, err := c.examine(ctx, seen, spec)
 	if err != nil && !how.Force {
 		return nil, err

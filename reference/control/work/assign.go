@@ -18,7 +18,7 @@ func (w *worker) assign() (done bool, err error) {
 		if left.Empty() {
 			continue
 		}
-		target := seen.Acting(move.Shard)
+		target := w.op.Target(seen, move)
 		if target == nil {
 			return false, fmt.Errorf("the shard of %s has no primary that answers", seen.Name(move.To))
 		}

@@ -14,7 +14,7 @@ import (
 // noteLosses looks for nodes that have restarted or were replaced since keys began to move between them.
 func (w *worker) noteLosses(seen *topology.Cluster, lanes []*lane) error {
 	for _, move := range w.op.Moves {
-		if _, begun := w.op.Runs[move.To]; begun && seen.Acting(move.Shard).ID != move.To {
+		if _, begun := w.op.Runs[move.To]; begun && w.op.Target(seen, move).ID != move.To {
 			if err := w.warn("the target %s has failed over: unless that was planned, the keys of slots %s that it had "+
 				"not yet sent to its replica are lost", seen.Name(move.To), move.Slots); err != nil {
 				return err

@@ -86,7 +86,7 @@ func (w *worker) finished(seen *topology.Cluster) (done bool, err error) {
 		return false, w.end(journal.End{State: journal.Holding})
 	}
 	for _, move := range w.op.Moves {
-		if gone := move.Slots.Without(seen.SlotsOf(seen.Acting(move.Shard).ID)); !gone.Empty() {
+		if gone := move.Slots.Without(seen.SlotsOf(w.op.Target(seen, move).ID)); !gone.Empty() {
 			if err := w.alarm("slots %s had moved to %s, but belong to another node now", gone,
 				seen.Name(move.To)); err != nil {
 				return false, err
@@ -100,7 +100,7 @@ func (w *worker) finished(seen *topology.Cluster) (done bool, err error) {
 func (w *worker) lanes(seen *topology.Cluster) (lanes []*lane, settled []journal.Moved, err error) {
 	primaries := answering(seen)
 	for _, move := range w.op.Moves {
-		target := seen.Acting(move.Shard)
+		target := w.op.Target(seen, move)
 		if target == nil {
 			return nil, nil, fmt.Errorf("the shard of %s has no primary that answers", seen.Name(move.To))
 		}

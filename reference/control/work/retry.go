@@ -193,6 +193,9 @@ func advise(err error) (advice string, hopeless bool) {
 	case has("refuses CONFIG SET") && !has("LOADING"):
 		return "the node rejects this option or its value: start a new operation with a valid one; the nodes in " +
 			"nodes_done have already changed", true
+	case has("has no primary that answers"):
+		return "start that shard's primary again, then resume; if a node that has joined the shard since has replaced " +
+			"it, move the slots to that node", false
 	case has("CLUSTERDOWN"):
 		return "the nodes serve no keys while slots are unassigned: assign these with POST /cluster/slots/assign, or " +
 			"start their owner again, then resume", false

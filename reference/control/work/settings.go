@@ -22,7 +22,7 @@ func (w *worker) settingsOf(node *topology.Member) (_ rule.Settings, refused str
 		replies[1].Err, nil
 }
 
-// sameUsers looks for users who can work on one node, but not on the one that is to serve them.
+// sameUsers looks for users who can log in at one node, but not at the one that is to serve them.
 func (e *examiner) sameUsers(from, to *topology.Member) error {
 	if !to.Answers {
 		return nil

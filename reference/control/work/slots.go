@@ -233,7 +233,7 @@ func (w *worker) closeSlots() (open topology.Slots, err error) {
 			}
 		}
 		open = open.Or(ours)
-		target := seen.Acting(move.Shard)
+		target := w.op.Target(seen, move)
 		for _, source := range answering(seen) {
 			if target != nil && source != target {
 				// What cannot be closed stays open, whatever the reason.

@@ -51,6 +51,8 @@ type Move struct {
 	// Shard lists the node ids of the target's shard when the move was accepted: after a failover another of them is
 	// the target.
 	Shard []string `json:"shard,omitempty"`
+	// Home has the slots of that shard at that time. Older entries lack it.
+	Home *topology.Slots `json:"home,omitempty"`
 }
 
 // Moved is slots that have a new owner.

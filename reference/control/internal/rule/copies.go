@@ -182,6 +182,8 @@ func (c *check) forget(id string) {
 	c.resumeElections(id)
 	if node.Answers {
 		c.refuse(LastCopy, "%s serves %s", node.Address, c.keysOf(node))
+	} else if c.isServing(node) {
+		c.refuse(NotReady, "%s is not lost: the other nodes still reach it", node.Address)
 	}
 	for _, replica := range c.Replicas(id) {
 		if replica.Answers && replica.Stats.Keys > 0 || !replica.Answers && c.mayRun(replica) {

@@ -19,7 +19,7 @@ func Foresee(seen *topology.Cluster, op *journal.Operation) (steps []Step) {
 		}
 	}
 	for _, move := range op.Moves {
-		target := seen.Acting(move.Shard)
+		target := op.Target(seen, move)
 		if target == nil {
 			continue // the operation waits for one
 		}

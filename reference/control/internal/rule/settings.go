@@ -45,7 +45,7 @@ func ParseSettings(name, info string, users, save, migration []string) Settings 
 	return s
 }
 
-// MissingUsers describes the users of one node who cannot work on another.
+// MissingUsers describes the users of one node who cannot log in to another.
 func MissingUsers(from, to Settings) (missing []string) {
 	if to.Users == nil {
 		return nil
@@ -57,8 +57,6 @@ func MissingUsers(from, to Settings) (missing []string) {
 			how = "is missing or off"
 		case !slices.Contains(has, "nopass") && (lacks(has, had, "nopass") || lacks(has, had, "#")):
 			how = "has another password"
-		case from.version == to.version && isRestricted(has, had): // releases list the same rules differently
-			how = "lacks permissions"
 		default:
 			continue
 		}
@@ -145,5 +143,10 @@ func (c *check) succeed(replica *topology.Member) {
 	}
 	for _, missing := range MissingUsers(from, to) {
 		c.risk("users", "%s", missing)
+	}
+	for _, name := range from.Users { // releases list the same rules differently
+		if has := to.rules[name]; has != nil && from.version == to.version && isRestricted(has, from.rules[name]) {
+			c.risk("users", "the user %.80q of %s lacks permissions on %s", name, from.name, to.name)
+		}
 	}
 }
