@@ -333,6 +333,7 @@ func flush(c *Call) {
 
 // Flush deletes all keys, without propagation.
 func (e *Engine) Flush() {
+	e.role.lost = nil // keys that come to these slots from now on may be imports
 	for range e.each {
 		e.flushSelected()
 	}

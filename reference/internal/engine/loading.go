@@ -23,7 +23,6 @@ func (e *Engine) Loaded(done int) { e.loading.done = done }
 // EndLoading accepts all commands. keys were loaded; expired ones were skipped.
 func (e *Engine) EndLoading(keys, expired int) {
 	e.loading = nil
-	e.role.lost = nil // these were other keys; the new ones in those slots may be imports
 	e.CountLoaded(keys, expired)
 	e.saver.lastSave = e.Now.Wall
 }
