@@ -110,8 +110,24 @@ func (m *member) isOverfull() bool {
 	return limit > 0 && m.evicts() && m.number("used_memory")-m.number("mem_not_counted_for_evict") > limit
 }
 
+// hasMoved reports whether a replica has got its primary while it ran, and has not synchronized since. Redis only shows
+// that of a former primary.
+func (m *member) hasMoved() bool {
+	if m.neverLinked() {
+		return m.number("sync_full") > 0 || m.number("total_net_repl_input_bytes") > 0
+	}
+	return m.isCutOff() && m.number("slave_repl_offset") == 1
+}
+
 // promotionStake says what has to be done before a replica can become a primary without deleting keys, or "".
 func (p *clusterView) promotionStake(r *member) string {
+	isFormerPrimary := func(m *member) bool {
+		return m.neverLinked() && m.hasMoved() && m.info("master_replid") == r.info("master_replid")
+	}
+	if r.hasMoved() || r.isCutOff() && slices.ContainsFunc(p.running(), isFormerPrimary) {
+		return r.Addr + " has not synchronized with this primary, and may only have the keys of a drained shard: " +
+			"first make sure that it has the right ones"
+	}
 	if r.isOverfull() {
 		return r.Addr + " would evict keys as a primary: first raise its maxmemory"
 	}

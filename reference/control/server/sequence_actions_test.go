@@ -89,7 +89,8 @@ var harms = []*action{
 		p.tell(p.node("A"), "ACL SETUSER controller off")
 		p.tell(p.node("A"), "CLIENT KILL USER controller")
 	}},
-	{"A delays synchronizations", harm, func(p *play) { p.tell(p.node("A"), delaySync) }},
+	{"A and B delay synchronizations", harm,
+		func(p *play) { p.tell(p.node("A"), delaySync); p.tell(p.node("B"), delaySync) }},
 	{"B1 joins A, which dies first", harm, func(p *play) {
 		p.tell(p.node("A"), delaySync)
 		p.tell(p.node("B1"), "CLUSTER REPLICATE %s", p.node("A").id)
@@ -195,7 +196,10 @@ func promote(name, mode string) *action {
 // giveUpTail accepts what a forced failover is known to lose: the writes of a dead primary that a replica with its
 // data has not received.
 func (p *play) giveUpTail(now state, replica *nodeState) {
-	if replica != nil && now[replica.primary] == nil && replica.hasKeysOfItsShard() {
+	if replica == nil || now[replica.primary] != nil || !replica.hasKeysOfItsShard() {
+		return
+	}
+	if p.copied[p.node(replica.ID).name] == p.copied[replica.primary] {
 		p.giveUpUnseen(now)
 	}
 }

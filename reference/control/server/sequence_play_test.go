@@ -96,6 +96,7 @@ type play struct {
 	isAtRest    bool // when that began
 	isRepairing bool
 	written     set
+	copied      map[string]byte     // by the name of a node: the shard whose data it had when it last had a link
 	wiped       map[*machine]string // the former primary of each node that has lost its files
 }
 
@@ -109,7 +110,8 @@ func (q sequence) run(t *testing.T, at site) outcome {
 		options += " --cluster-replica-validity-factor 0"
 	}
 	p := &play{scene: newScene(t, at, slices.Concat(appUser, strings.Fields(options))...), sequence: q, isAtRest: true,
-		outcome: outcome{givenUp: set{}, states: set{}}, written: set{}, wiped: map[*machine]string{}}
+		outcome: outcome{givenUp: set{}, states: set{}}, written: set{}, wiped: map[*machine]string{},
+		copied: map[string]byte{"A": 'A', "B": 'B', "C": 'C', "E": 'E'}}
 	p.note("%v", q)
 	p.build()
 
@@ -167,12 +169,18 @@ func (s shape) slotsOfA() string { return map[int]string{1: "3300", 3: smallSlot
 func (p *play) happen(e event) {
 	p.note("--- %s", e.name)
 	p.wasBusy = p.isBusy()
+	now := p.observe()
+	for name, n := range now {
+		if n.isLinked && n.primary != "" {
+			p.copied[name] = p.copied[n.primary]
+		}
+	}
 	stops := p.isUnattended && p.position == len(p.events)
 	if stops {
 		p.controller.stop()
 	}
 	if e.kind == requested {
-		maps.Copy(p.states, p.observe().states())
+		maps.Copy(p.states, now.states())
 		if p.isAtRest {
 			p.beginForecast()
 		}

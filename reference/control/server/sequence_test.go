@@ -26,6 +26,7 @@ var (
 	twoReplicas = shape{slots: 3, replicas: [4]int{2, 1, 1, 0}, elections: true, migration: true}
 	noElections = shape{slots: 1, replicas: [4]int{1, 2, 1, 0}, files: true, migration: true, eager: true}
 	noReplica   = shape{slots: 1, replicas: [4]int{0, 1, 0, 0}, files: true, eager: true}
+	oneReplica  = shape{slots: 1, replicas: [4]int{1, 0, 1, 0}, files: true, migration: true}
 	noReactions = shape{slots: 1, replicas: [4]int{1, 1, 0, 1}}
 )
 
@@ -80,7 +81,7 @@ var hazards = map[string]sequence{
 	"last slot of an importing node": noElections.with("hold a slot of B at A", "move A's slots to B"),
 	"swap of a last slot":            noElections.with("swap slots of A and B"),
 	"replica for a dead primary":     bareShard.with("A dies", "give B1 to A"),
-	"primary dies before the sync":   bareShard.with("A delays synchronizations", "give B1 to A", "A dies"),
+	"primary dies before the sync":   bareShard.with("A and B delay synchronizations", "give B1 to A", "A dies"),
 	"failover to foreign keys":       noReplica.with("B1 joins A, which dies first", "force failover of B1"),
 	"advice for foreign keys":        noElections.with("B1 joins A, which dies first", "follow check"),
 	"election of foreign keys":       noReplica.with("B1 joins A, which dies first", "allow elections"),
@@ -94,10 +95,12 @@ var hazards = map[string]sequence{
 	"new replica of a target":     bareShard.with("fail to move slots of B to A", "give B1 to A", "A dies"),
 	"target dies while it holds":  twoReplicas.with("hold a slot of B at A", "A dies"),
 	"forced failover of a target": noElections.with("hold a slot of B at A", "A dies", "force failover of A1"),
-	"late forced failover":        twoReplicas.with("planned failover of A1", "force failover of A1"),
-	"dead target without slots":   bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
-	"two replicas without files":  twoReplicas.with("A1 and B1 lose their files"),
-	"promise without elections":   noElections.with("A dies"),
+	"replica of a drained primary": oneReplica.with("A and B delay synchronizations", "move A's slots to B",
+		"B dies", "takeover failover of A1", "follow check"),
+	"late forced failover":       twoReplicas.with("planned failover of A1", "force failover of A1"),
+	"dead target without slots":  bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
+	"two replicas without files": twoReplicas.with("A1 and B1 lose their files"),
+	"promise without elections":  noElections.with("A dies"),
 }
 
 func TestSequenceHazards(t *testing.T) {

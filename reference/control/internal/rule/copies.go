@@ -62,9 +62,24 @@ func (v *View) isForeign(replica *topology.Member) bool {
 		return true
 	}
 	return own.History != "" && slices.ContainsFunc(v.Primaries(), func(other *topology.Member) bool {
-		return other.ID != replica.Primary && v.Copies[other.ID].History == own.History &&
-			other.Slots.And(slots).Empty()
+		theirs := v.Copies[other.ID]
+		return other.ID != replica.Primary && other.Slots.And(slots).Empty() &&
+			(theirs.History == own.History || replica.Stats.Keys == 0 && theirs.Former == own.History)
 	})
+}
+
+// mayBeForeign reports whether a replica may have only a part of its shard's data. The nodes of a drained shard follow
+// the new owner with the keys of their last slots, and with a history that no primary continues.
+func (v *View) mayBeForeign(replica *topology.Member) bool {
+	own, count := v.Copies[replica.ID], v.Counts[replica.ID]
+	if last := v.Last[replica.Primary].Copy; replica.Stats.LinkUp || own.History == last.History {
+		return false
+	}
+	return own.HasMoved || count.Outside > count.Inside && v.imported(replica).Empty() ||
+		slices.ContainsFunc(v.fellows(replica), func(other *topology.Member) bool {
+			theirs := v.Copies[other.ID]
+			return theirs.HasMoved && !theirs.WasLinked && theirs.History == own.History
+		})
 }
 
 // keysOf describes the keys of a node for a user.

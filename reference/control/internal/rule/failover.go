@@ -2,6 +2,7 @@ package rule
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,7 +83,7 @@ func (c *check) replace(replica *topology.Member) {
 
 // overrule checks what another node of the shard loses to a replica that takes over without being synchronized.
 func (c *check) overrule(replica, other *topology.Member) {
-	own, last := c.Copies[replica.ID], c.Last[other.ID]
+	own, count, last := c.Copies[replica.ID], c.Counts[replica.ID], c.Last[other.ID]
 	hasCopied := own.WasLinked && !own.IsSyncing && replica.Stats.Offset > own.FormerEnd
 	hasPassed := own.History == last.Copy.History && replica.Stats.Offset >= last.Stats.Offset
 	switch {
@@ -98,13 +99,18 @@ func (c *check) overrule(replica, other *topology.Member) {
 	case own.IsKnown && replica.Stats.Keys == 0 && (!hasCopied || last.Stats.Keys > 0 && !hasPassed):
 		c.lose(LastCopy, other, "%s is empty, and %s would drop %s when it returns", replica.Address, c.Name(other.ID),
 			c.keysOf(other))
-	case !own.IsKnown, !hasCopied && !replica.Stats.LinkUp && c.Counts[replica.ID].Inside == 0:
+	case !own.IsKnown, c.mayBeForeign(replica), !hasCopied && !replica.Stats.LinkUp && count.Inside == 0:
 		c.lose(Unchecked, other, "%s does not show that it has its shard's data, and %s would drop %s when it returns",
 			replica.Address, c.Name(other.ID), c.keysOf(other))
 	case !replica.Stats.LinkUp && c.mayRun(other):
 		c.lose(Unchecked, other, "%s does not answer, but seems to run, and may have writes that %s lacks",
 			c.Name(other.ID), replica.Address)
-	case other.ID == replica.Primary && last.Stats.Keys > replica.Stats.Keys && !hasPassed:
+	case other.ID != replica.Primary:
+	case replica.Stats.Keys == 0 && !replica.Stats.LinkUp && !last.Copy.IsKnown &&
+		slices.ContainsFunc(c.Primaries(), func(m *topology.Member) bool { return m.Stats.Keys > 0 }):
+		c.risk(Unchecked, "%s is empty while other shards have keys, so %s may have keys that it has not received",
+			replica.Address, c.Name(other.ID))
+	case last.Stats.Keys > replica.Stats.Keys && !hasPassed:
 		c.risk(LostWrites, "%s had %d keys when it last answered, and %s is behind with %d: if its files have them, "+
 			"start it again instead", c.Name(other.ID), last.Stats.Keys, replica.Address, replica.Stats.Keys)
 	}

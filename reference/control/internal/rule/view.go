@@ -47,6 +47,9 @@ type Copy struct {
 	FormerEnd int64
 	WasLinked bool // a replica has been synchronized since it started
 	IsSyncing bool
+	// HasMoved says that a replica has got its primary while it ran, and has not synchronized since. Redis only shows
+	// that of a former primary.
+	HasMoved bool
 
 	// IsBehind says that a replica with a link does not get its primary's writes. It is set by the caller.
 	IsBehind bool
@@ -58,6 +61,7 @@ type Copy struct {
 
 // ParseCopy reads the replies to INFO and CLUSTER INFO.
 func ParseCopy(info string) (c Copy) {
+	var hasReplicated, hasNoOffset bool
 	for line := range strings.Lines(info) {
 		switch name, value, _ := strings.Cut(strings.TrimSpace(line), ":"); name {
 		case "role":
@@ -73,6 +77,11 @@ func ParseCopy(info string) (c Copy) {
 			c.WasLinked = value == "up"
 		case "master_link_down_since_seconds":
 			c.WasLinked = value != "-1"
+			c.HasMoved = c.WasLinked && hasNoOffset || !c.WasLinked && hasReplicated
+		case "sync_full", "total_net_repl_input_bytes":
+			hasReplicated = hasReplicated || value != "0"
+		case "slave_repl_offset":
+			hasNoOffset = value == "1"
 		case "master_sync_in_progress":
 			c.IsSyncing = value == "1"
 		case "cluster_stats_messages_auth-req_sent":
