@@ -40,7 +40,11 @@ func (p *clusterView) rescue(s *shard) string {
 // forcedFailover names the failover to the most recent of some replicas, or leaves the choice to the reader.
 func (p *clusterView) forcedFailover(copies []*member) string {
 	command, caution := "CLUSTER FAILOVER FORCE", ""
-	if p.voters() < p.quorum() {
+	forgetful := only(p.running(), func(m *member) bool { // they cannot vote for a replica of an unknown primary
+		primary := p.byID[copies[0].PrimaryID]
+		return m.isPrimary() && m.SlotCount() > 0 && primary != nil && m.lineOf(primary) == nil
+	})
+	if p.voters()-len(forgetful) < p.quorum() {
 		command = "CLUSTER FAILOVER TAKEOVER"
 		caution = ". It needs no votes, so first make sure that the primaries are down and not only cut off"
 	}

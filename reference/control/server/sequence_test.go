@@ -97,10 +97,12 @@ var hazards = map[string]sequence{
 	"forced failover of a target": noElections.with("hold a slot of B at A", "A dies", "force failover of A1"),
 	"replica of a drained primary": oneReplica.with("A and B delay synchronizations", "move A's slots to B",
 		"B dies", "takeover failover of A1", "follow check"),
-	"late forced failover":       twoReplicas.with("planned failover of A1", "force failover of A1"),
-	"dead target without slots":  bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
-	"two replicas without files": twoReplicas.with("A1 and B1 lose their files"),
-	"promise without elections":  noElections.with("A dies"),
+	"replica of a replica":         noReactions.with("give E to A", "move A's slots to B"),
+	"replica of a removed primary": oneReplica.with("A dies", "A1 dies", "give up A, and assign its slots"),
+	"late forced failover":         twoReplicas.with("planned failover of A1", "force failover of A1"),
+	"dead target without slots":    bareShard.with("hold A's slots at E", "E dies", "cancel", "cancel", "remove E"),
+	"two replicas without files":   twoReplicas.with("A1 and B1 lose their files"),
+	"promise without elections":    noElections.with("A dies"),
 }
 
 func TestSequenceHazards(t *testing.T) {

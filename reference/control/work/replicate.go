@@ -21,6 +21,12 @@ func (w *worker) follow() (done bool, err error) {
 	if linked, err := w.replicate(seen, node, w.op.ReplicaOf); !linked {
 		return false, err
 	}
+	for _, follower := range seen.Replicas(node.ID) { // Redis leaves them replicas of a replica
+		if follower.Answers && !node.IsPrimary() {
+			_, err := w.replicate(seen, follower, node.Primary)
+			return false, err
+		}
+	}
 	for _, view := range seen.Views {
 		if listed := view.Node(node.ID); listed != nil && listed.Primary != node.Primary {
 			return false, fmt.Errorf("%s does not know the new primary of %s yet", seen.Name(view.Self), node.Address)

@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -120,6 +121,15 @@ func (c *check) resumeElections(except string) {
 			c.lose(LastCopy, c.Node(replica.Primary), "with a majority, %s can be elected with another shard's data, "+
 				"and %s would drop its own: give that replica another primary first", replica.Address,
 				c.Name(replica.Primary))
+		}
+	}
+}
+
+// flattenChains foresees that the replica of a replica follows the primary of both when it hears of any change.
+func (c *check) flattenChains() {
+	for i := range c.Nodes {
+		if middle := c.Node(c.Nodes[i].Primary); middle != nil && middle.Primary != "" {
+			c.resync(&c.Nodes[i], cmp.Or(c.follows[middle.ID], middle.Primary))
 		}
 	}
 }

@@ -116,6 +116,7 @@ func Check(view *View, intent Intent, steps ...Step) ([]Objection, Reaction) {
 		}
 	}
 	if c.mayRebalance {
+		c.flattenChains()
 		c.migrateReplicas()
 	}
 	return c.objections, c.Reaction
