@@ -80,7 +80,8 @@ func TestSequenceAnswers(t *testing.T) {
 		"foreign keys after restarts": noReplica.with("B1 joins A, which dies first", "the controller restarts").then(
 			event{action: &action{"B1 restarts", harm, func(p *play) { p.kill(p.node("B1")); p.start(p.node("B1")) }}},
 			failover("refused", "B1", `{"mode": "takeover"}`)),
-		"replica of a drained primary": shape{slots: 1, replicas: [4]int{1, 1}, files: true, migration: true}.with().then(
+		"replica of a drained primary": shape{slots: 1, replicas: [4]int{1, 1}, files: true, migration: true}.
+			with().then(
 			told("C", delaySync), answer("completed", "POST", start, drain), event{action: die("C")}).
 			then(noReactions.with("the controller restarts").events...).
 			then(failover("refused", "A1", `{"mode": "takeover"}`)),

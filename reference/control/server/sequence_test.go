@@ -22,7 +22,8 @@ var (
 )
 
 var (
-	bareShard   = shape{slots: 1, replicas: [4]int{0, 2, 1, 0}, files: true, elections: true, migration: true, eager: true}
+	bareShard = shape{slots: 1, replicas: [4]int{0, 2, 1, 0}, files: true, elections: true,
+		migration: true, eager: true}
 	twoReplicas = shape{slots: 3, replicas: [4]int{2, 1, 1, 0}, elections: true, migration: true}
 	noElections = shape{slots: 1, replicas: [4]int{1, 2, 1, 0}, files: true, migration: true, eager: true}
 	noReplica   = shape{slots: 1, replicas: [4]int{0, 1, 0, 0}, files: true, eager: true}
